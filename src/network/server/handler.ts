@@ -3,11 +3,11 @@
  * row. Its key, versions and ordering come from protocol/apis.ts. Handlers know nothing of sockets or frames.
  */
 import type { Steps } from '../../base/steps.ts';
-import { type Api, advertisedVersions, apiOf } from '../../protocol/apis.ts';
+import { API_KINDS, type Api, advertisedVersions, apiOf } from '../../protocol/apis.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import type { Principal } from '../../security/principal.ts';
 import { ApiTable } from './api-table.ts';
-import type { ClientAccount } from './client-traffic.ts';
+import type { Application } from './application.ts';
 
 export interface RequestContext {
   readonly apiKey: number;
@@ -21,8 +21,8 @@ export interface RequestContext {
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly principal: Principal;
-  /** Counts the application's traffic. Null or absent if the request did not come over a broker's listener. */
-  readonly account?: ClientAccount | null;
+  /** Counts the application's traffic. Null or absent if the request did not come over a connection. */
+  readonly account?: Application | null;
   /** Reported by ApiVersions from version 3 on; otherwise `unknown`. */
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;
@@ -157,6 +157,8 @@ export interface ApiRow<Req extends Message = Message, Res extends Message = Mes
    * request is reused after its response, so decoded views into it must be copied if they are kept.
    */
   readonly ordering: 'serial' | 'pipelined';
+  /** See `API_KINDS`. */
+  readonly isLookup: boolean;
   readonly handle: Handle<Decoded<Req>, Encodable<Res>>;
   /** The name in the metrics, if it depends on the request. Defaults to `name`. */
   readonly measuredAs?: (request: Decoded<Req>) => string;
@@ -179,7 +181,8 @@ export function apiRow<Req extends Message, Res extends Message>(handler: ApiHan
   const api = apiOf(handler.request.apiKey) as Api;
   const { min, max } = advertisedVersions(api);
   const { key, name, ordering = 'serial' } = api;
-  const row: ApiRow<Req, Res> = { apiKey: key, name, minVersion: min, maxVersion: max, ordering, ...handler };
+  const { isLookup } = API_KINDS[api.kind];
+  const row: ApiRow<Req, Res> = { apiKey: key, name, minVersion: min, maxVersion: max, ordering, isLookup, ...handler };
   return row as unknown as ApiRow;
 }
 

@@ -2,9 +2,9 @@
  * A server's open connections, and the rules for closing one that is idle, stalled or in the way of others. One coarse
  * timer finds idle connections in a list ordered by last activity, so there is no timer per connection.
  */
-import { Cooldown } from '../../base/cooldown.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import { ConnectionBudget, type ConnectionBudgetOptions } from './connection-budget.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import type { FairMemory } from './fair-memory.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
@@ -16,12 +16,10 @@ import type { ServerConnection } from './server-connection.ts';
  */
 const MIN_LOGIN_TIMEOUT_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
-/** A check that is this late shows that the node was blocked. It then gets as long to read again. */
-const BLOCKED_MS = 2000;
-/** The part of the budget's connections that is closed when there are too many. */
-const LEAKED_PART = 1 / 50;
+/** A check that is this late shows that the node itself is slow. */
+const BLOCKED_MS = 1000;
 
-export interface OpenConnectionsOptions {
+export interface OpenConnectionsOptions extends Pick<ConnectionBudgetOptions, 'isFromNode' | 'limited'> {
   readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly logger: Logger;
   readonly metrics: NetworkMetrics;
@@ -38,6 +36,7 @@ export interface OpenConnectionsOptions {
 export class OpenConnections {
   /** The listeners whose connections are never closed because of `max.connections`. */
   readonly protectedListeners = new Set<string>();
+  readonly budget: ConnectionBudget;
   readonly #options: OpenConnectionsOptions;
   readonly #all = new Set<ServerConnection>();
   /** Connections that had to authenticate, with their arrival times, oldest first. */
@@ -46,12 +45,17 @@ export class OpenConnections {
   #newest: ServerConnection | null = null;
   #roomTimer: TimerHandle | null = null;
   #idleTimer: TimerHandle | null = null;
-  readonly #leakWarnings = new Cooldown();
-  #blockedMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(options: OpenConnectionsOptions) {
     this.#options = options;
+    this.budget = new ConnectionBudget({
+      ...options,
+      limit: options.budgetedConnections,
+      connections: this.#all,
+      clock: options.runtime.clock,
+      close: (connection) => this.#close(connection),
+    });
   }
 
   get all(): ReadonlySet<ServerConnection> {
@@ -61,12 +65,10 @@ export class OpenConnections {
   add(connection: ServerConnection): void {
     this.#all.add(connection);
     this.#append(connection);
-    if (connection.loginTurn !== null) {
-      this.#unauthenticated.set(connection, connection.lastActiveMs);
-      this.makeRoomLater();
-    }
+    if (connection.loginTurn !== null) this.#unauthenticated.set(connection, connection.lastActiveMs);
+    this.budget.added(connection);
     this.closeExcess();
-    if (this.#all.size > this.#options.budgetedConnections) this.#closeLeaked();
+    this.makeRoomLater();
   }
 
   /** Returns false if the connection has already been deleted. */
@@ -74,6 +76,7 @@ export class OpenConnections {
     if (!this.#all.delete(connection)) return false;
     this.#unlink(connection);
     this.#unauthenticated.delete(connection);
+    this.budget.deleted(connection);
     return true;
   }
 
@@ -87,37 +90,33 @@ export class OpenConnections {
   makeRoomLater(): void {
     if (this.#roomTimer !== null || this.#isStopped) return;
     const isFull = this.#unauthenticated.size > 0 && this.#options.limits.waitingCount > 0;
-    if (!isFull && !this.#isCrowded) return;
+    if (!isFull && !this.#isCrowded && this.budget.waitingCount === 0) return;
     const { clock } = this.#options.runtime;
     const dueMs = clock.monotonicMs() + MAKE_ROOM_EVERY_MS;
     const check = (): void => {
       this.#roomTimer = null;
       this.#closeUnauthenticated();
-      // After the node itself was blocked, its clients' bytes are still unread.
+      this.budget.makeRoom();
       const nowMs = clock.monotonicMs();
-      if (nowMs - dueMs > BLOCKED_MS) this.#blockedMs = nowMs;
-      if (nowMs - this.#blockedMs >= BLOCKED_MS) this.#closeStalledFrames();
+      if (nowMs - dueMs > BLOCKED_MS) for (const connection of this.#all) connection.excuse(nowMs);
+      this.#separateSlowFrames(nowMs);
+      this.#closeStalledFrames(nowMs);
       this.makeRoomLater();
     };
     this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, check, { unref: true });
   }
 
   get #isCrowded(): boolean {
-    return this.#options.memories.some((memory) => memory.waitingCount > 0);
+    return this.#options.memories.some((memory) => memory.waitingCount > 0 || memory.borrowedBytes > 0);
   }
 
   /**
    * A client that disappears within a large frame is noticed late, and until then holds the frame's memory.
    */
-  #closeStalledFrames(): void {
-    if (!this.#isCrowded) return;
-    const nowMs = this.#options.runtime.clock.monotonicMs();
-    const stalled = [...this.#all].filter((connection) => connection.isStalled(nowMs));
-    const frozen = stalled.filter(({ isSuspect }) => !isSuspect).map(({ application }) => application);
-    for (const application of new Set(frozen)) this.#markSuspects(application);
-    for (const connection of stalled) {
-      const { account } = connection;
-      if (account !== null) account.counts.stalls.total++;
+  #closeStalledFrames(nowMs: number): void {
+    if (!this.#options.memories.some((memory) => memory.isShort)) return;
+    for (const connection of [...this.#all].filter((open) => open.isStalled(nowMs))) {
+      connection.application.counts.stalls.total++;
       this.#options.logger.info(
         `About to close ${connection.connectionId}: it stalled in the middle of a request while others wait for memory`,
       );
@@ -126,18 +125,28 @@ export class OpenConnections {
   }
 
   /**
-   * If a process has frozen, its other waiting frames will stall too, one after the other. They must not delay a process that
-   * the node cannot distinguish from it. The frame that began to wait last is the most likely to be alive, so it comes first.
+   * Frees each application's holder for its fast uploads. The frames that wait behind a slow one move with it unless their connections
+   * have proved faster, because a frozen process's frames would otherwise fill the holder again. The frame that began to wait last is
+   * the most likely to be alive, so it comes first.
    */
-  #markSuspects(application: string): void {
-    const siblings = [...this.#all].filter((connection) => connection.application === application);
-    for (const sibling of siblings.reverse().sort((a, b) => b.lastActiveMs - a.lastActiveMs)) sibling.markSuspect();
+  #separateSlowFrames(nowMs: number): void {
+    const slow = [...this.#all].filter(({ intake }) => intake.hasTurnedSlow(nowMs));
+    const applications = new Set(slow.map(({ application }) => application));
+    const slowedDown = new Set(
+      slow.filter(({ intake }) => intake.pace === 'fast').map(({ application }) => application),
+    );
+    const behind = [...this.#all]
+      .filter(({ intake }) => intake.awaitsMemory && intake.pace !== 'slow')
+      .filter(({ intake, application }) => (intake.pace === 'fast' ? slowedDown : applications).has(application));
+    behind.reverse().sort((a, b) => b.lastActiveMs - a.lastActiveMs);
+    for (const { intake } of [...slow, ...behind]) intake.markSlow();
+    for (const memory of this.#options.memories) memory.wake();
   }
 
   /** Clients that connect and never authenticate must not lock out those that would. */
   #closeUnauthenticated(): void {
     const before = this.#options.runtime.clock.monotonicMs() - MIN_LOGIN_TIMEOUT_MS;
-    let wanted = this.#options.limits.waitingCount;
+    let wanted = this.#options.limits.waitingCount + this.budget.waitingCount;
     for (const [connection, arrivedMs] of this.#unauthenticated) {
       if (arrivedMs > before || wanted === 0) return;
       if (connection.loginTurn === null) this.#unauthenticated.delete(connection);
@@ -157,37 +166,21 @@ export class OpenConnections {
   closeExcess(): void {
     while (this.#options.limits.excess > 0) {
       let quietest = this.#oldest;
-      while (quietest !== null && this.protectedListeners.has(quietest.listenerName)) quietest = quietest.newer;
+      while (quietest !== null && this.#isProtected(quietest)) quietest = quietest.newer;
       if (quietest === null) return;
       this.#options.logger.info(`About to close ${quietest.connectionId}: max.connections is exceeded`);
-      quietest.destroy();
-      // Free the slot now instead of waiting for the socket's close event.
-      this.#options.forget(quietest);
+      this.#close(quietest);
     }
   }
 
-  /**
-   * Closes the longest-idle connections of the application that has the most. Clients reconnect when they need to. Closing several at
-   * once keeps the search rare.
-   */
-  #closeLeaked(): void {
-    const { budgetedConnections, logger, runtime, forget } = this.#options;
-    const byApplication = [...Map.groupBy(this.#all, ({ application }) => application).values()];
-    const leaked = byApplication.reduce((most, own) => (own.length > most.length ? own : most), []);
-    const count = Math.ceil(budgetedConnections * LEAKED_PART);
-    const closed = leaked
-      .sort((a, b) => Number(a.isBusy) - Number(b.isBusy) || a.lastActiveMs - b.lastActiveMs)
-      .slice(0, count);
-    if (this.#leakWarnings.permits(runtime.clock.monotonicMs())) {
-      logger.warn(
-        `The memory budget has room for ${budgetedConnections} connections, and ${leaked.length} come from ${leaked[0]?.application}. ` +
-          'Closing those that have been idle the longest. Reuse the clients of that application, or raise the budget',
-      );
-    }
-    for (const connection of closed) {
-      connection.destroy();
-      forget(connection);
-    }
+  #isProtected(connection: ServerConnection): boolean {
+    return this.protectedListeners.has(connection.listenerName) || this.#options.isFromNode(connection);
+  }
+
+  /** Frees the connection's place now, instead of waiting for the socket's close event. */
+  #close(connection: ServerConnection): void {
+    connection.destroy();
+    this.#options.forget(connection);
   }
 
   touch(connection: ServerConnection): void {

@@ -1,15 +1,11 @@
 /** Follows a broker's evidence from its accounts to its log and to the diagnosis. */
 import { beforeEach, expect, it } from 'vitest';
+import { INTERVAL_MS } from '../../../src/base/recent-rate.ts';
 import { clientPressure } from '../../../src/broker/clients/client-status.ts';
 import { ClientWatch } from '../../../src/broker/clients/client-watch.ts';
 import { StatePool } from '../../../src/broker/state-pool/state-pool.ts';
 import { applicationKey } from '../../../src/network/server/application.ts';
-import {
-  ClientTraffic,
-  INTERVAL_MS,
-  MAX_ACCOUNTS,
-  MAX_WRITTEN_TOPICS,
-} from '../../../src/network/server/client-traffic.ts';
+import { ClientTraffic, MAX_ACCOUNTS, MAX_WRITTEN_TOPICS } from '../../../src/network/server/client-traffic.ts';
 import { FairMemory } from '../../../src/network/server/fair-memory.ts';
 import { ANONYMOUS } from '../../../src/security/principal.ts';
 import { MEMORY_ROWS, measureMemory } from '../../../src/server/metrics/memory-rows.ts';
@@ -45,7 +41,7 @@ beforeEach(() => {
 
 const keyOf = (clientId: string, address = '10.0.0.1') => applicationKey(ANONYMOUS, address, clientId);
 const open = (clientId: string, clientAddress = '10.0.0.1') =>
-  traffic.open({ application: keyOf(clientId, clientAddress), principal: ANONYMOUS, clientAddress }, clientId);
+  traffic.open({ principal: ANONYMOUS, clientAddress }, clientId);
 
 function forOneMinute(step: () => void = () => {}): void {
   for (let interval = 0; interval < 6; interval++) {
@@ -62,8 +58,8 @@ async function findings(showsClients = true) {
 }
 
 function congest(): void {
-  for (const clientId of ['bulk', 'bulk', 'bulk']) requests.reserve(keyOf(clientId), 50, () => {});
-  requests.reserve(keyOf('shop'), 60, () => {});
+  for (const clientId of ['bulk', 'bulk', 'bulk']) requests.reserve(open(clientId).holders.requests, 50, () => {});
+  requests.reserve(open('shop').holders.requests, 60, () => {});
 }
 
 it('names an application that keeps creating groups, but not a deployment that creates them at once', async () => {

@@ -1,7 +1,9 @@
 /** Fixed seeds of the memory budget's simulation. `npm run simulate -- overload mistakes --runs 500` runs more. */
 import { expect, it } from 'vitest';
+import { getOrCreate } from '../../../src/base/maps.ts';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
-import { FairMemory } from '../../../src/network/server/fair-memory.ts';
+import { FairMemory, Holder } from '../../../src/network/server/fair-memory.ts';
+import { FrameIntake } from '../../../src/network/server/frame-intake.ts';
 import { ServerConnection } from '../../../src/network/server/server-connection.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
@@ -10,6 +12,7 @@ import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import { runMistakesSeed } from './mistakes-scenario.ts';
+import { runNeighboursSeed } from './neighbours-scenario.ts';
 import { runMemorySeed } from './scenario.ts';
 
 it('keeps the budget and serves every client', { timeout: SEEDS_TIMEOUT_MS }, () =>
@@ -23,6 +26,13 @@ it.each(['2', '36'])('serves a well-behaved application beside mistakes with see
   outside(() => expect(runMistakesSeed(seed).failure).toBeNull()),
 );
 
+it('serves healthy clients beside slow uploads and at the limit of connections', { timeout: SEEDS_TIMEOUT_MS }, () =>
+  expectSeedsToPass(['1', '2', '3'], (seed) => {
+    const result = runNeighboursSeed(seed);
+    return { ...result, seedsThatUseAQuarterOfTheRequestShare: Number(result.peaks.requests > 0.25) };
+  }),
+);
+
 type PlantedBug = readonly [name: string, says: RegExp, plant: () => (() => void)[]];
 
 const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -31,7 +41,7 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     /requests take/,
     () => [
       replace(FairMemory.prototype, 'tryReserve', {
-        value(this: FairMemory, _client: string, bytes: number) {
+        value(this: FairMemory, _holder: Holder, bytes: number) {
           return this.reserveExempt(bytes);
         },
       }),
@@ -50,8 +60,8 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     /no progress/,
     () => {
       const { reserve } = FairMemory.prototype;
-      function withoutRetry(this: FairMemory, client: string, bytes: number) {
-        return reserve.call(this, client, bytes, () => {});
+      function withoutRetry(this: FairMemory, holder: Holder, bytes: number) {
+        return reserve.call(this, holder, bytes, () => {});
       }
       return [replace(FairMemory.prototype, 'reserve', { value: withoutRetry })];
     },
@@ -69,15 +79,17 @@ const PLANTED_UNFAIRNESS: readonly PlantedBug[] = [
     /not acknowledged promptly/,
     () => {
       const { reserve, tryReserve } = FairMemory.prototype;
+      const holders = new Map<FairMemory, Holder>();
+      const holderOf = (memory: FairMemory) => getOrCreate(holders, memory, () => new Holder());
       return [
         replace(FairMemory.prototype, 'reserve', {
-          value(this: FairMemory, _client: string, bytes: number, retry: () => void) {
-            return reserve.call(this, 'all', bytes, retry);
+          value(this: FairMemory, _holder: Holder, bytes: number, retry: () => void) {
+            return reserve.call(this, holderOf(this), bytes, retry);
           },
         }),
         replace(FairMemory.prototype, 'tryReserve', {
-          value(this: FairMemory, _client: string, bytes: number) {
-            return tryReserve.call(this, 'all', bytes);
+          value(this: FairMemory, _holder: Holder, bytes: number) {
+            return tryReserve.call(this, holderOf(this), bytes);
           },
         }),
       ];
@@ -87,6 +99,14 @@ const PLANTED_UNFAIRNESS: readonly PlantedBug[] = [
     'parked requests that keep their memory',
     /large group did not form/,
     () => [replace(ServerConnection.prototype, 'park', { value: () => {} })],
+  ],
+];
+
+const PLANTED_GUESSES: readonly PlantedBug[] = [
+  [
+    'slow uploads that share a queue with fast ones',
+    /not acknowledged promptly/,
+    () => [replace(FrameIntake.prototype, 'markSlow', { value: () => {} })],
   ],
 ];
 
@@ -106,3 +126,5 @@ function search(run: typeof runMemorySeed, [, says, plant]: PlantedBug): Promise
 it.each(PLANTED_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMemorySeed, bug));
 
 it.each(PLANTED_UNFAIRNESS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMistakesSeed, bug));
+
+it.each(PLANTED_GUESSES)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runNeighboursSeed, bug));
