@@ -10,6 +10,7 @@ import type { BrokerRequests } from '../../broker/broker-requests.ts';
 import { ClientWatch } from '../../broker/clients/client-watch.ts';
 import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
+import { deletedTopicsPublisher } from '../../broker/deleted-topics.ts';
 import { FetchSessionCache } from '../../broker/fetch/fetch-session-cache.ts';
 import { startupRows } from '../../broker/handlers/startup-apis.ts';
 import { ProducerLimit } from '../../broker/leaks/producer-limit.ts';
@@ -194,6 +195,7 @@ export class BrokerNode {
         onBug: options.onFatal,
       }) ?? null;
     this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
+    options.quorum.loader.addPublisher(deletedTopicsPublisher(options.logs.strays));
   }
 
   /** The API table rows needed at start-up. */

@@ -45,16 +45,26 @@ export class KeptFutures {
 
   /** Renames the copies of a replica that this broker no longer has to `-stray`. */
   release(replica: Replica): void {
-    for (const [directory, kept] of this.#copiesOf(replica)) {
-      directory.keptFutures.delete(kept.name);
-      directory.noteRemoval(kept);
-      try {
-        const path = this.#removal.renameToStray(directory, kept.path, kept);
-        this.#logger.warn(`${kept.path} is no longer needed by this broker and is renamed to ${path}`);
-        void this.#owner.tasks.rewriteCheckpoints();
-      } catch (error) {
-        this.#owner.failDirectory(directory.path, `Error while renaming ${kept.path}`, error);
-      }
+    for (const [directory, kept] of this.#copiesOf(replica)) this.#renameToStray(directory, kept);
+  }
+
+  /** Renames the copies of deleted topics to `-stray`, so that StrayLogs deletes them. */
+  releaseDeleted(topicIds: ReadonlySet<Uuid>): void {
+    for (const directory of this.#owner.directories) {
+      for (const kept of directory.keptFutures.values())
+        if (directory.isWritable && topicIds.has(kept.topicId)) this.#renameToStray(directory, kept);
+    }
+  }
+
+  #renameToStray(directory: LogDirectory, kept: KeptFuture): void {
+    directory.keptFutures.delete(kept.name);
+    directory.noteRemoval(kept);
+    try {
+      const path = this.#removal.renameToStray(directory, kept.path, kept);
+      this.#logger.warn(`${kept.path} is no longer needed by this broker and is renamed to ${path}`);
+      void this.#owner.tasks.rewriteCheckpoints();
+    } catch (error) {
+      this.#owner.failDirectory(directory.path, `Error while renaming ${kept.path}`, error);
     }
   }
 

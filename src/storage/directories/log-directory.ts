@@ -66,6 +66,16 @@ export interface KeptFuture extends CheckpointedLog {
   readonly topicId: Uuid;
 }
 
+/** A `-stray` directory. StrayLogs fills in the optional fields when they are needed. */
+export interface StrayLog {
+  readonly path: string;
+  readonly topic: string;
+  readonly partition: number;
+  /** Null if the log has no readable topic id. */
+  topicId?: Uuid | null;
+  sizeBytes?: number;
+}
+
 export class LogDirectory {
   readonly path: string;
   readonly disk: DiskMonitor;
@@ -80,6 +90,8 @@ export class LogDirectory {
   readonly deferred = new Map<string, FoundLog>();
   /** Future logs whose current log is offline, by name. Their checkpoint entries are preserved too. */
   readonly keptFutures = new Map<string, KeptFuture>();
+  /** The logs that are kept but not served, by path. */
+  readonly strays = new Map<string, StrayLog>();
   /** Set once by the manager, right after construction. */
   context: LogContext | null = null;
   id: Uuid = MIGRATING_DIR;
@@ -220,6 +232,10 @@ export class LogDirectory {
   /** Called for a log whose directory has been renamed or removed. The caller rewrites the checkpoints. */
   noteRemoval({ name, logStartOffset, topicId }: Pick<FoundLog, 'name' | 'logStartOffset'> & { topicId?: Uuid }): void {
     if (logStartOffset > 0) this.#staleStarts.set(name, { topicId, removal: ++this.#removals });
+  }
+
+  noteStray(path: string, { topic, partition }: Pick<StrayLog, 'topic' | 'partition'>): void {
+    this.strays.set(path, { path, topic, partition });
   }
 
   forgetUnopened(name: string): void {

@@ -40,6 +40,7 @@ import { type AssignedDirectory, LogTable } from './log-table.ts';
 import { PageCacheProbe } from './page-cache-probe.ts';
 import { ProducerIdCheckpoint } from './producer-id-checkpoint.ts';
 import { SpaceGuard } from './space-guard.ts';
+import { StrayLogs } from './stray-logs.ts';
 import { WriteBack } from './write-back.ts';
 
 export interface LogRequest {
@@ -74,6 +75,7 @@ export class LogManager {
   /** Future logs of partitions that move between log directories. */
   readonly futures: FutureLogs;
   readonly keptFutures: KeptFutures;
+  readonly strays: StrayLogs;
   /** Logs that are not open yet. `logs()` and the background tasks leave them out. */
   readonly deferred: DeferredLogs;
   readonly #scheduler: LogScheduler;
@@ -109,6 +111,7 @@ export class LogManager {
     this.#removal = new LogRemoval(options, this.#scheduler, this.#logger);
     this.futures = new FutureLogs(this, this.#removal, options);
     this.keptFutures = new KeptFutures(this, this.#removal, this.#logger);
+    this.strays = new StrayLogs(this, options, this.#removal, this.#logger);
     this.cleaner = this.#makeCleaner();
     this.directories = options.directories.map((path) => new LogDirectory(path, options, this.#logger));
     for (const { disk } of this.directories) disk.maxQueuedBytes = options.pendingWriteBytes ?? disk.maxQueuedBytes;
@@ -125,6 +128,7 @@ export class LogManager {
     this.#table = new LogTable({
       ...parts,
       directories: this.directories,
+      isDeleted: (topicId) => this.strays.isDeleted(topicId),
       onRemoved: () => {
         if (this.#loading.isLoaded) void this.tasks.rewriteCheckpoints();
       },
@@ -162,7 +166,7 @@ export class LogManager {
 
   /**
    * Returns the partition's log, creating it if necessary. An existing log with the same name but a different topic id
-   * becomes stray.
+   * becomes stray, or is deleted if its topic was.
    */
   getOrCreateLog(request: LogRequest): UnifiedLog {
     const name = partitionDirectory(request.topic, request.partition);
@@ -234,12 +238,12 @@ export class LogManager {
     this.#table.deleteLog(log);
   }
 
-  /** Renames the log's directory, and keeps it for an operator. */
+  /** Renames the log's directory, and keeps it for an operator, unless its topic was deleted. */
   renameToStray(log: UnifiedLog): void {
     this.#table.renameToStray(log);
   }
 
-  /** Marks the logs that the cluster has not assigned as stray, and returns their number. Needs the metadata. */
+  /** Calls `renameToStray` for the logs that the cluster has not assigned, and returns how many are kept. */
   renameStrays(assignedDirectory: AssignedDirectory): number {
     return this.#table.renameStrays(assignedDirectory);
   }
@@ -257,6 +261,7 @@ export class LogManager {
     this.#hasStarted = true;
     this.tasks.start(this.#scheduler, { ...DEFAULT_LOG_MANAGER_INTERVALS, ...this.#options.intervals });
     this.cleaner.start();
+    this.strays.start();
   }
 
   /**

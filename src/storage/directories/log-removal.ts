@@ -61,6 +61,7 @@ export class LogRemoval {
   renameToStray(directory: LogDirectory, path: string, of: NamedPartition): string {
     const stray = this.markedPath(directory, of, 'stray');
     this.#files.renameSync(path, stray);
+    directory.noteStray(stray, of);
     return stray;
   }
 

@@ -17,6 +17,8 @@ interface LogTableOptions {
   readonly directories: readonly LogDirectory[];
   readonly removal: LogRemoval;
   readonly logger: Logger;
+  /** Whether the metadata proves that the topic was deleted. */
+  readonly isDeleted: (topicId: Uuid) => boolean;
   /** Called when a log's directory has been renamed, so that the checkpoints must no longer list it. */
   readonly onRemoved: () => void;
   readonly failDirectory: (path: string, message: string, cause: unknown) => void;
@@ -87,8 +89,12 @@ export class LogTable {
     this.#options.removal.removeLater(path, log.config.fileDeleteDelayMs);
   }
 
-  /** Renames a log that the cluster does not know, and keeps it so that an operator can inspect it. */
+  /** Renames a log that the cluster does not know, and keeps it for an operator, unless its topic was deleted. */
   renameToStray(log: UnifiedLog): void {
+    if (this.#options.isDeleted(log.topicId)) {
+      this.deleteLog(log);
+      return;
+    }
     const path = this.#moveOut(log, 'stray');
     if (path !== null) this.#options.logger.warn(`Log for partition ${log.name} is stray and is renamed to ${path}`);
   }
@@ -106,7 +112,7 @@ export class LogTable {
       this.renameToStray(log);
     }
     for (const log of kept) if (log.health.failure === null) this.#logs.set(log.name, log);
-    return strays.length;
+    return strays.filter(({ topicId }) => !this.#options.isDeleted(topicId)).length;
   }
 
   /** The log may be an old copy, which must not be served in place of the assigned one. */
@@ -130,6 +136,7 @@ export class LogTable {
     try {
       log.abandon();
       log.rename(path);
+      if (kind === 'stray') directory.noteStray(path, log);
       this.#options.onRemoved();
       return path;
     } catch (error) {

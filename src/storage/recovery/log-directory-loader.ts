@@ -85,8 +85,10 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
     if (parsed === null) continue;
     const path = childPath(directory.path, name);
     if (parsed.kind === 'delete') load.onDeleted(path);
-    else if (parsed.kind === 'stray') logger.warn(`Found stray log dir ${path}; it is kept and not served`);
-    else if (parsed.kind === 'future') load.onFuture(foundFuture({ directory, path, ...parsed }, checkpoints));
+    else if (parsed.kind === 'stray') {
+      logger.warn(`Found stray log dir ${path}; it is not served`);
+      directory.noteStray(path, parsed);
+    } else if (parsed.kind === 'future') load.onFuture(foundFuture({ directory, path, ...parsed }, checkpoints));
     else {
       const found = foundLog(name, parsed, !clean, checkpoints);
       if (recoveryPoints.has(name) && mayDefer(load, found, path)) directory.deferred.set(name, found);
