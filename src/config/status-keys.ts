@@ -37,6 +37,20 @@ export const SLOW_DISKS_KEY = 'kts.status.slow.disks';
 export const LOST_READS_KEY = 'kts.status.lost.remote.reads';
 export const MAX_LOST_READS = 100;
 
+/** A `StrayStatus` as JSON, without the logs of topics that the reader may not describe. */
+export const STRAY_LOGS_KEY: string = 'kts.status.stray.logs';
+export const MAX_LISTED_STRAYS: number = 10;
+
+/** The `-stray` directories of a broker. A size is null if it could not be measured. Paths are absolute. */
+export interface StrayStatus {
+  readonly count: number;
+  readonly sizeBytes: number | null;
+  /** The log directories that hold them. */
+  readonly directories: readonly string[];
+  /** At most MAX_LISTED_STRAYS logs, starting with the largest. */
+  readonly largest: readonly { readonly path: string; readonly sizeBytes: number | null }[];
+}
+
 /** The broker's clock, in epoch milliseconds. */
 export const TIME_KEY = 'kts.status.time';
 

@@ -20,10 +20,14 @@ type Results = NonNullable<Encodable<typeof describeConfigsResponse>['results']>
 /** Each resource has dozens of configs. */
 const RESOURCES_PER_STEP = 16;
 
-/** `describe` receives the request with a few of the authorized resources at a time. */
+/**
+ * `describe` receives the request with a few of the authorized resources at a time. It waits for the promise that
+ * `prepare` returns for them, which must not reject.
+ */
 export function describeConfigsRow(
   authorization: Authorization,
   describe: (request: DescribeConfigsRequest, context: RequestContext) => Results,
+  prepare?: (resources: DescribeConfigsRequest['resources']) => Promise<void> | undefined,
 ): ApiRow {
   function* respond(
     request: DescribeConfigsRequest,
@@ -38,6 +42,8 @@ export function describeConfigsRow(
         if (code !== ErrorCode.NONE) rejected.push(notDescribed(resource, code, denialMessage(code)));
         return code === ErrorCode.NONE;
       });
+      const preparing = prepare?.(resources);
+      if (preparing !== undefined) yield preparing;
       described.push(...describe({ ...request, resources }, context));
     }
     // Unauthorized resources come last, as in Kafka.

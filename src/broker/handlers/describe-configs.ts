@@ -1,5 +1,6 @@
 /** DescribeConfigs on a broker's listener. */
 
+import { resolve } from 'node:path';
 import { unicodeEscape } from '../../base/printable.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { DescribedConfig } from '../../config/describe-configs.ts';
@@ -11,6 +12,7 @@ import {
   type CleanerStatus,
   type ClientLoad,
   LOST_READS_KEY,
+  MAX_LISTED_STRAYS,
   MAX_LOST_READS,
   MAX_UNCLEANABLE,
   MAX_WRITER_TOPICS,
@@ -20,6 +22,8 @@ import {
   REJECTIONS_KEY,
   type Rejection,
   SLOW_DISKS_KEY,
+  STRAY_LOGS_KEY,
+  type StrayStatus,
   statusPartName,
   TIME_KEY,
 } from '../../config/status-keys.ts';
@@ -29,6 +33,8 @@ import { clientLoad } from '../../network/server/client-load.ts';
 import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { MAX_STRING_BYTES } from '../../protocol/compiler/reader.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { DescribeConfigsRequest } from '../../protocol/messages/describe-configs.ts';
+import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { describeConfigsRow as sharedRow } from '../../shared-handlers/describe-configs.ts';
 import { brokerClients, clientPressure } from '../clients/client-status.ts';
@@ -37,6 +43,8 @@ import type { BrokerServices } from '../services.ts';
 const UNKNOWN_SOURCE = 0;
 const STRING_TYPE = 2;
 const UNLOGGED = { logIfAllowed: false, logIfDenied: false };
+/** How long a response waits for the sizes of stray logs. The measurement continues for the next request. */
+const STRAY_WAIT_MS = 2000;
 
 function slowDisks({ logs }: BrokerServices): object {
   const slow = logs.directories.flatMap(({ path, context }) => {
@@ -44,6 +52,32 @@ function slowDisks({ logs }: BrokerServices): object {
     return ms > 0 ? [[path, ms]] : [];
   });
   return Object.fromEntries(slow);
+}
+
+function measureStrays({ logs, runtime }: BrokerServices, resources: DescribeConfigsRequest['resources']) {
+  const isWanted = resources.some(
+    ({ resourceType, configurationKeys }) =>
+      resourceType === ConfigResourceType.BROKER && configurationKeys?.includes(STRAY_LOGS_KEY),
+  );
+  if (!isWanted || logs.directories.every(({ strays }) => strays.size === 0)) return undefined;
+  return unlessLate(runtime, STRAY_WAIT_MS, logs.strays.measure(), undefined);
+}
+
+function strayLogs({ logs, authorization }: BrokerServices, reader: RequestContext): StrayStatus {
+  const isVisible = ({ topic }: { readonly topic: string }) =>
+    authorization.authorize(reader, Operation.DESCRIBE, ResourceType.TOPIC, topic, UNLOGGED);
+  const directories = logs.liveDirectories.filter(({ strays }) => strays.values().some(isVisible));
+  const visible = directories.flatMap(({ strays }) => [...strays.values().filter(isVisible)]);
+  visible.sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0));
+  const isMeasured = visible.every(({ sizeBytes }) => sizeBytes !== undefined);
+  return {
+    count: visible.length,
+    sizeBytes: isMeasured ? visible.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0) : null,
+    directories: directories.map(({ path }) => resolve(path)),
+    largest: visible
+      .slice(0, MAX_LISTED_STRAYS)
+      .map(({ path, sizeBytes = null }) => ({ path: resolve(path), sizeBytes })),
+  };
 }
 
 function cleanerStatus(
@@ -131,6 +165,7 @@ const STATUSES = [
   [TIME_KEY, ({ runtime }: BrokerServices) => runtime.clock.nowMs()],
   [CERTIFICATES_KEY, ({ listeners }: BrokerServices) => listeners?.certificates() ?? {}],
   [SLOW_DISKS_KEY, slowDisks],
+  [STRAY_LOGS_KEY, strayLogs],
   [LOST_READS_KEY, lostReads],
   [CLEANER_KEY, cleanerStatus],
 ] as const;
@@ -166,7 +201,7 @@ function statusConfig(name: string, value: string): DescribedConfig {
 }
 
 export function describeConfigsRow(services: BrokerServices, config: BrokerConfig): ApiRow {
-  return sharedRow(services.authorization, (request, context) =>
+  const describe = (request: DescribeConfigsRequest, context: RequestContext) =>
     describeResources({ config, image: services.image(), logger: services.logger }, request).map((result, at) => {
       const isThisBroker = result.resourceType === ConfigResourceType.BROKER && result.resourceName !== '';
       if (!isThisBroker || result.errorCode !== ErrorCode.NONE) return result;
@@ -178,6 +213,6 @@ export function describeConfigsRow(services: BrokerServices, config: BrokerConfi
         .slice(0, MAX_WRITER_TOPICS)
         .flatMap((key) => statusConfigs(key, clients(services, context, key.slice(CLIENTS_KEY.length + 1))));
       return { ...result, configs: [...result.configs, ...statuses, ...writers] };
-    }),
-  );
+    });
+  return sharedRow(services.authorization, describe, (resources) => measureStrays(services, resources));
 }
