@@ -13,7 +13,7 @@ import { MEMBER_CAUSES } from '../../src/addons/diagnosis/causes/groups/members.
 import { OFFSET_CAUSES } from '../../src/addons/diagnosis/causes/groups/offsets.ts';
 import { PROGRESS_CAUSES } from '../../src/addons/diagnosis/causes/groups/progress.ts';
 import { EARLY_DELETION_CAUSES, LATE_DELETION_CAUSES } from '../../src/addons/diagnosis/causes/logs/retention.ts';
-import { COMPACTION_CAUSES, TIERED_CAUSES } from '../../src/addons/diagnosis/causes/logs/storage.ts';
+import { COMPACTION_CAUSES, STRAY_CAUSES, TIERED_CAUSES } from '../../src/addons/diagnosis/causes/logs/storage.ts';
 import { BACKUP_CAUSES, CONNECTOR_CAUSES, MIRROR_CAUSES } from '../../src/addons/diagnosis/causes/services.ts';
 import { MEMORY_CAUSES } from '../../src/addons/diagnosis/causes/traffic/memory.ts';
 import { PAYLOAD_CAUSES, PRODUCER_CAUSES } from '../../src/addons/diagnosis/causes/traffic/records.ts';
@@ -28,7 +28,7 @@ type Name = keyof typeof CAUSES;
 const PAGES: Readonly<Record<string, readonly object[]>> = {
   cluster: [{ ...NODE_CAUSES, ...REPLICATION_CAUSES }, CLIENT_CAUSES, RESILIENCE_CAUSES],
   groups: [{ ...PROGRESS_CAUSES, ...MEMBER_CAUSES, ...OFFSET_CAUSES }],
-  logs: [EARLY_DELETION_CAUSES, LATE_DELETION_CAUSES, COMPACTION_CAUSES, TIERED_CAUSES],
+  logs: [EARLY_DELETION_CAUSES, LATE_DELETION_CAUSES, COMPACTION_CAUSES, STRAY_CAUSES, TIERED_CAUSES],
   flows: [FLOW_CAUSES],
   traffic: [PAYLOAD_CAUSES, PRODUCER_CAUSES, TOPIC_CAUSES, { ...LEAK_CAUSES, ...MEMORY_CAUSES }],
   services: [CONNECTOR_CAUSES, MIRROR_CAUSES, BACKUP_CAUSES],

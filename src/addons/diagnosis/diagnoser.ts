@@ -77,7 +77,8 @@ function gapsIn({ quorum, brokers, topics, groups, groupGaps, mayView }: Snapsho
 
 /** A hot partition is reported without its key too, and the balance is no concern of a viewer of some topics. */
 function mayHideProblem({ check, reason }: SkippedCheck, { isRestricted }: Viewer): boolean {
-  if (check === 'hot-key' || check === 'silences' || (check === 'balance' && isRestricted)) return false;
+  if (check === 'hot-key' || check === 'silences') return false;
+  if ((check === 'balance' || check === 'stray-logs') && isRestricted) return false;
   // A monitoring account is not expected to read records, and a sample never proves that all records are right.
   if (check === 'record-samples') return false;
   return reason !== 'too-early' && reason !== 'unsupported' && reason !== 'not-covered';

@@ -91,8 +91,12 @@ export interface RepairTerms {
   readonly ifIncreasing?: boolean;
 }
 
-/** `command` has the arguments of the equivalent kts command, without the connection options. */
-export type Repair = Action & RepairTerms & { readonly command: readonly string[] | null };
+/**
+ * `command` has the arguments of the equivalent kts command, without the connection options. `hostCommand` is a line for
+ * a POSIX shell on a broker's host, if no request can make the repair.
+ */
+export type Repair = Action &
+  RepairTerms & { readonly command: readonly string[] | null; readonly hostCommand?: string };
 
 /** One cause, with its consequences and repairs. */
 export type Finding = Cause & {

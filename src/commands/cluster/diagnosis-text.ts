@@ -151,6 +151,8 @@ function listLines(label: string, items: readonly string[]): string[] {
   return items.length === 0 ? [] : lines;
 }
 
+const hostLine = (repair: Repair | undefined) => repair?.hostCommand && `    ${repair.hostCommand}`;
+
 function findingLines(finding: Finding, commandLine: CommandLine): string[] {
   const [headline, ...evidence] = causeText(finding);
   const read = recordCommand(finding);
@@ -164,9 +166,8 @@ function findingLines(finding: Finding, commandLine: CommandLine): string[] {
     ...(read === undefined ? [] : ['  Read the record:', commandLine(read)]),
     ...finding.repairs.flatMap((repair) => {
       if (isUnconfirmedSkip(finding, repair)) return [`  ${UNCONFIRMED_SKIP}`];
-      return repair.command === null
-        ? [`  ${repairText(repair)}.`]
-        : [`  ${repairText(repair)}:`, commandLine(repair.command)];
+      const line = repair.command ? commandLine(repair.command) : hostLine(repair);
+      return line ? [`  ${repairText(repair)}:`, line] : [`  ${repairText(repair)}.`];
     }),
     `  Finding id: ${finding.id}`,
   ];
@@ -207,14 +208,15 @@ function incidentLines(incident: Incident, atMs: number, commandLine: CommandLin
     .join(' ');
   const read = repair?.command ? undefined : recordCommand(lead);
   const command = repair?.command ?? read;
+  const line = command ? commandLine(command) : hostLine(repair);
   const count = new Set([lead, ...related].flatMap(({ repairs }) => repairs[0]?.command?.join(' ') ?? [])).size;
   const others = repair?.command && count > 1 ? ` (the first of ${count} commands that --details lists)` : '';
   const action = [repair && repairText(repair), read && 'Read the record'].filter(Boolean).join('. ');
   return [
     `${severity}: ${causeText(lead)[0]}`,
     ...(facts ? [`  ${facts}`] : []),
-    ...(action ? [`  ${action}${others}${command ? ':' : '.'}`] : []),
-    ...(command ? [commandLine(command)] : []),
+    ...(action ? [`  ${action}${others}${line ? ':' : '.'}`] : []),
+    ...(line ? [line] : []),
     `  Finding id: ${lead.id}${related.length > 0 ? ` (and ${counted(related.length, 'related finding')})` : ''}`,
   ];
 }

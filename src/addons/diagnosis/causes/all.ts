@@ -9,7 +9,7 @@ import { MEMBER_CAUSES } from './groups/members.ts';
 import { OFFSET_CAUSES } from './groups/offsets.ts';
 import { PROGRESS_CAUSES } from './groups/progress.ts';
 import { EARLY_DELETION_CAUSES, LATE_DELETION_CAUSES } from './logs/retention.ts';
-import { COMPACTION_CAUSES, TIERED_CAUSES } from './logs/storage.ts';
+import { COMPACTION_CAUSES, STRAY_CAUSES, TIERED_CAUSES } from './logs/storage.ts';
 import { BACKUP_CAUSES, CONNECTOR_CAUSES, MIRROR_CAUSES } from './services.ts';
 import { MEMORY_CAUSES } from './traffic/memory.ts';
 import { PAYLOAD_CAUSES, PRODUCER_CAUSES } from './traffic/records.ts';
@@ -26,6 +26,7 @@ export const CAUSES: typeof NODE_CAUSES &
   typeof EARLY_DELETION_CAUSES &
   typeof LATE_DELETION_CAUSES &
   typeof COMPACTION_CAUSES &
+  typeof STRAY_CAUSES &
   typeof TIERED_CAUSES &
   typeof FLOW_CAUSES &
   typeof CONNECTOR_CAUSES &
@@ -46,6 +47,7 @@ export const CAUSES: typeof NODE_CAUSES &
   ...EARLY_DELETION_CAUSES,
   ...LATE_DELETION_CAUSES,
   ...COMPACTION_CAUSES,
+  ...STRAY_CAUSES,
   ...TIERED_CAUSES,
   ...FLOW_CAUSES,
   ...CONNECTOR_CAUSES,

@@ -16,6 +16,8 @@ import {
   REJECTIONS_KEY,
   type Rejection,
   SLOW_DISKS_KEY,
+  STRAY_LOGS_KEY,
+  type StrayStatus,
   TIME_KEY,
   type Validity,
 } from '../../../config/status-keys.ts';
@@ -39,7 +41,7 @@ const AUTO_ELECTION_KEY = 'auto.leader.rebalance.enable';
 const KEYS = [
   ...[SLOW_DISKS_KEY, LOST_READS_KEY, REJECTIONS_KEY, CERTIFICATES_KEY, TIME_KEY, CLIENT_LOAD_KEY, AUTO_ELECTION_KEY],
   ...[LEADER_RATE, FOLLOWER_RATE, 'advertised.listeners', 'log.retention.minutes', 'log.retention.hours', ROLES_KEY],
-  ...[OLD_CLIENTS_KEY, PRESSURE_KEY],
+  ...[OLD_CLIENTS_KEY, PRESSURE_KEY, STRAY_LOGS_KEY],
   ...Object.values(FACTOR_KEYS),
   ...UNIFORM_KEYS,
 ];
@@ -48,6 +50,7 @@ const KEYS = [
 export interface BrokerStatus {
   /** How long each slow log directory has been slow. */
   readonly slowDisks: Readonly<Record<string, number>> | undefined;
+  readonly strays?: StrayStatus | undefined;
   /** The reads that have found a remote object missing or corrupt. */
   readonly lostReads?: readonly RemoteProbe[];
   readonly rejections?: readonly Rejection[] | undefined;
@@ -78,6 +81,7 @@ export async function brokerStatus(cluster: ClusterClient, id: number): Promise<
   const timeMs: number | undefined = status(TIME_KEY);
   return {
     slowDisks: status(SLOW_DISKS_KEY),
+    strays: status(STRAY_LOGS_KEY),
     lostReads: status(LOST_READS_KEY) ?? [],
     rejections: status(REJECTIONS_KEY),
     oldClients: status(OLD_CLIENTS_KEY),

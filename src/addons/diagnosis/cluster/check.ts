@@ -14,6 +14,7 @@ import { checkRejections } from './rejection-checks.ts';
 import { blocksCommits, findTroubles } from './replication.ts';
 import { checkCertificates, checkClocks, checkConfigs, checkInternalTopics } from './setup-checks.ts';
 import { isSettled } from './shares.ts';
+import { checkStrayLogs } from './stray-checks.ts';
 
 /** Returns whether groups can commit offsets. */
 export async function checkCluster(exam: Examination): Promise<boolean> {
@@ -34,6 +35,7 @@ export async function checkCluster(exam: Examination): Promise<boolean> {
     for (const check of [
       'rejections',
       'old-clients',
+      'stray-logs',
       'broker-configs',
       'clocks',
       'certificates',
@@ -53,6 +55,7 @@ export async function checkCluster(exam: Examination): Promise<boolean> {
   await exam.pause();
   checkRedundancy(exam, policies);
   checkDiskGrowth(exam, policies);
+  checkStrayLogs(exam, statuses);
   checkConfigs(exam, statuses);
   checkCertificates(exam, statuses, probes);
   checkClocks(exam, statuses);

@@ -11,6 +11,7 @@ export const CHECK_NAMES = {
   brokers: { en: 'brokers and disks', zh: 'Broker 和磁盘' },
   'response-times': { en: 'broker response times', zh: 'Broker 响应时间' },
   'slow-disk': { en: 'slow disks', zh: '慢磁盘' },
+  'stray-logs': { en: 'stray logs', zh: '游离日志' },
   'min-isr': { en: 'min.insync.replicas', zh: 'min.insync.replicas' },
   'hot-key': { en: 'the keys of hot partitions', zh: '热点键' },
   voters: { en: 'controllers', zh: '仲裁投票者' },

@@ -156,7 +156,10 @@ describe('nodes', () => {
     const topics = [topicOf('t', ...Array.from({ length: 99 }, (_, at) => ({ replicas: replicas(at) })))];
     expect(await causes(7, { topics })).toEqual(['notice leaders-skewed']);
     expect(await causes(30, { topics })).toEqual(['warning leaders-skewed']);
-    expect(await diagnose({ isRestricted: true })).toMatchObject({ findings: [], skipped: [{ check: 'balance' }] });
+    expect(await diagnose({ isRestricted: true })).toMatchObject({
+      findings: [],
+      skipped: [{ check: 'stray-logs' }, { check: 'balance' }],
+    });
   });
 });
 

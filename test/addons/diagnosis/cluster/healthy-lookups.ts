@@ -11,6 +11,7 @@ export const STATUS: BrokerStatus = {
   clientLoad: {},
   pressure: { memory: [], stalls: [], leaks: [] },
   oldClients: [],
+  strays: { count: 0, sizeBytes: 0, directories: [], largest: [] },
   certificates: {},
   clockAheadMs: 0,
 };

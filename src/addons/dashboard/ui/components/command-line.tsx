@@ -50,6 +50,11 @@ export function CommandLine({
   const variables = zoneName === undefined ? '' : `TZ=${quote(zoneName)} `;
   const command = variables + ['kts', ...args.map(String), ...(cluster?.commandArguments ?? [])].map(quote).join(' ');
   const line = stdin === undefined ? command : `printf '%s\\n' ${stdin.split('\n').map(quote).join(' ')} | ${command}`;
+  return <ShellLine line={line} />;
+}
+
+/** `line` must already be quoted. */
+export function ShellLine({ line }: { line: string }) {
   return (
     <div class="command">
       <code class="grow">

@@ -1,6 +1,7 @@
-/** The causes that concern compaction and tiered storage. */
+/** The causes that concern compaction, stray logs and tiered storage. */
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
-import { countText } from '../../../../base/plural.ts';
+import { counted, countText } from '../../../../base/plural.ts';
+import type { StrayStatus } from '../../../../config/status-keys.ts';
 import type { LogPlace, Place } from '../../evidence.ts';
 import { alsoInChinese, placeText } from '../../wording/phrases.ts';
 import type { Style } from '../../wording/style.ts';
@@ -73,6 +74,28 @@ export const COMPACTION_CAUSES = {
       alsoInChinese(finding),
     ],
     reference: ['Compaction is overdue, and a transaction is open in the partition.', 'End the transaction.'],
+  }),
+};
+
+export const STRAY_CAUSES = {
+  'stray-logs': define<{ broker: number } & Omit<StrayStatus, 'directories'>>('stray-logs', 845).as({
+    title: ['Broker {broker} keeps stray logs', 'Broker {broker} 上留有游离日志'],
+    en: ({ broker, count, sizeBytes, largest }, say) => [
+      `broker ${broker} keeps ${counted(count, 'stray log')}${sizeBytes === null ? '' : ` of ${say.bytes(sizeBytes)}`}`,
+      `A stray log is not served, and retention does not apply to it. It may be the last copy of its ${say.record}s.`,
+      ...largest.map((log) => `${log.path} (${log.sizeBytes === null ? 'size unknown' : say.bytes(log.sizeBytes)})`),
+      count > largest.length && "The broker's log names the others.",
+    ],
+    zh: ({ broker, count, sizeBytes, largest }, say) => [
+      `Broker ${broker} 上留有 ${countText(count)} 个游离日志${sizeBytes === null ? '' : `，共 ${say.bytes(sizeBytes)}`}`,
+      '游离日志不对外提供服务，也不受保留策略约束。它可能是其中消息的最后一份副本。',
+      ...largest.map((log) => `${log.path}（${log.sizeBytes === null ? '大小未知' : say.bytes(log.sizeBytes)}）`),
+      count > largest.length && '其余游离日志见该 Broker 的日志。',
+    ],
+    reference: [
+      'A broker has a directory that ends in `-stray`. This is a notice.',
+      "If nobody needs its records, remove it on the broker's host.",
+    ],
   }),
 };
 

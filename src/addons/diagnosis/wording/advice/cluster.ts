@@ -72,6 +72,16 @@ export const CLUSTER_ADVICE = {
     en: (advice) => `Check the disk of broker ${advice.broker}`,
     zh: '在该 Broker 的主机上检查磁盘和日志',
   }),
+  'remove-stray-logs': adviceWith<{ broker: number; isPartial: boolean; hostCommand: string }>({
+    en: ({ broker, isPartial }) =>
+      `If nobody needs the data, run this on the host of broker ${broker}${isPartial ? ' to remove the largest logs' : ''}. The broker can keep running`,
+    zh: ({ broker, isPartial }) =>
+      `如果不再需要这些数据，请在 Broker ${broker} 的主机上删除${isPartial ? '最大的几个' : ''}游离日志，无需停止 Broker`,
+  }),
+  'remove-all-stray-logs': adviceWith<{ broker: number; hostCommand: string }>({
+    en: 'If nobody needs the data of any stray log, including those that are not listed here, remove them all',
+    zh: '如果所有游离日志（包括此处未列出的）都不再需要，可将它们全部删除',
+  }),
   'revive-broker': adviceWith<{ broker: number }>({
     en: (advice) =>
       `Check whether the process of broker ${advice.broker} is paused, short of memory or CPU time, or still starting. If it does not recover, restart it`,

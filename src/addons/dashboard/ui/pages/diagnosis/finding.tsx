@@ -5,7 +5,7 @@ import type { BrokerShare, Finding, Link, PossibleCause, Symptom } from '../../.
 import { durationOf, type Incident, symptomsOf } from '../../../../diagnosis/incidents.ts';
 import type { SilencedFinding } from '../../../../diagnosis/silences/silence.ts';
 import { text as changeText } from '../../changes/strings.ts';
-import { CommandLine } from '../../components/command-line.tsx';
+import { CommandLine, ShellLine } from '../../components/command-line.tsx';
 import { Tag } from '../../components/layout.tsx';
 import { formatBytes, formatCount, formatDuration, formatTime } from '../../format.ts';
 import { href } from '../../router.ts';
@@ -188,6 +188,7 @@ export function IncidentRow({ incident, atMs, isExpanded, hasSummary, onToggle, 
         {adviceOf(repair)}
       </p>
       {isExpanded && onRepair && repair.command && adviceText(repair) && <CommandLine args={repair.command} />}
+      {isExpanded && repair.hostCommand && <ShellLine line={repair.hostCommand} />}
       {isExpanded && allowed.filter((change) => change === repair).map(buttonOf)}
     </Fragment>
   ));
