@@ -21,6 +21,7 @@ const BENCHMARKS = [
   'run.ts --only perf-latency,consume-1k,keyed,drain',
   'run.ts --only cpu-produce,cpu-zstd,cpu-gzip,cpu-snappy,cpu-lz4,cpu-fetch,cpu-request,cpu-tls,cpu-threads',
   'run.ts --only peak-memory --runs 1',
+  'run.ts --only client-state',
   'run.ts --only tls,tls-kcat,log-ins,kerberos',
   'run.ts --only old-consumer',
   'run.ts --only acls --engine kts --runs 15',

@@ -15,6 +15,7 @@ import { acls } from './loads/acls.ts';
 import { addedBrokers } from './loads/added-brokers.ts';
 import { backlogElsewhere, backlogNeighbour, wideBacklogNeighbour, wideBacklogWithThreads } from './loads/backlog.ts';
 import { clean1k, clean100 } from './loads/cleaner.ts';
+import { clientState } from './loads/client-state.ts';
 import { codec } from './loads/codec.ts';
 import { commands, short } from './loads/commands.ts';
 import { threadsCost, tlsCost } from './loads/cpu-by-route.ts';
@@ -130,6 +131,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   tls: { needs: 'java', run: tls },
   'tls-kcat': { needs: 'kcat', run: kcatOverTls },
   'peak-memory': { run: peakMemory },
+  'client-state': { isLong: true, run: clientState },
   'cpu-tls': { run: tlsCost },
   'cpu-threads': { run: threadsCost },
   'added-brokers': { run: addedBrokers },

@@ -119,6 +119,11 @@ export class Broker {
     return broker;
   }
 
+  /** Takes effect at the next start. */
+  addProperties(keys: Readonly<Record<string, number>>): void {
+    for (const [key, value] of Object.entries(keys)) fs.appendFileSync(this.#file, `${key}=${value}\n`);
+  }
+
   /** The port of the plaintext listener. */
   get port(): number {
     return this.portOf('PLAINTEXT');

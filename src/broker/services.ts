@@ -62,6 +62,8 @@ export interface ListenerStatus {
   readonly traffic: ClientTraffic;
   readonly requestMemory: RequestMemory;
   readonly brokerConnections: ReadonlySet<ServerConnection>;
+  /** Set by the broker. Returns the memory that arriving requests may borrow. */
+  spareBytes: () => number;
   certificates(): Record<string, Validity[]>;
 }
 

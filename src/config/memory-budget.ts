@@ -97,7 +97,9 @@ export interface MemoryShares {
   readonly replicationBytes: number;
   readonly compactionBytes: number;
   readonly remoteCacheBytes: number;
-  /** The pool for producers, groups and transactional ids. Infinite if its key removes the limit. */
+  /** What the other shares leave of the budget. */
+  readonly poolBytes: number;
+  /** The limit for producers, groups and transactional ids. It exceeds `poolBytes` if a key says so, or nothing enforces the budget. */
   readonly stateBytes: number;
   /** The most groups or transactional ids in one response. */
   readonly listedEntries: number;
@@ -137,7 +139,6 @@ function shareOf({ brokerBytes }: MemoryBudget, name: ShareName): number {
 }
 
 function poolBytesOf(budget: MemoryBudget, config: BrokerConfig): number {
-  if (budget.source === 'default') return DEFAULT_STATE_BYTES;
   const names = (Object.keys(SHARES) as ShareName[]).filter(
     (name) => !('isBorrowed' in SHARES[name]) && (name !== 'remoteCache' || config.hasRemoteStorage),
   );
@@ -171,7 +172,8 @@ export function memoryShares(budget: MemoryBudget, config: BrokerConfig): Memory
   const wantedBytes = Math.max(shareOf(budget, 'largestRequest'), config['message.max.bytes'] + MIB);
   const largestRequestBytes = Math.min(config.socketRequestMaxBytes, wantedBytes);
   const poolBytes = poolBytesOf(budget, config);
-  const stateBytes = config[STATE_BYTES] === -1 ? Number.POSITIVE_INFINITY : (config[STATE_BYTES] ?? poolBytes);
+  const givenBytes = config[STATE_BYTES] ?? (budget.source === 'default' ? DEFAULT_STATE_BYTES : poolBytes);
+  const stateBytes = givenBytes < 0 ? Number.POSITIVE_INFINITY : givenBytes;
   return {
     requestBytes: queuedBytes || shareOf(budget, 'requests'),
     largestRequestBytes: explicit('socket.request.max.bytes') ?? largestRequestBytes,
@@ -191,6 +193,7 @@ export function memoryShares(budget: MemoryBudget, config: BrokerConfig): Memory
       explicit('replica.fetch.response.max.bytes') === null ? shareOf(budget, 'replication') : Number.POSITIVE_INFINITY,
     compactionBytes: explicit('log.cleaner.dedupe.buffer.size') ?? shareOf(budget, 'compaction'),
     remoteCacheBytes: explicit(REMOTE_READ_CACHE) ?? shareOf(budget, 'remoteCache'),
+    poolBytes,
     stateBytes,
     listedEntries: Math.floor(Math.max(poolBytes, stateBytes) / BYTES_PER_LISTED_ENTRY),
     writeThreads: threads('write') + 1,

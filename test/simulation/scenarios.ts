@@ -36,6 +36,7 @@ export const SCENARIOS = {
   moves: scenario(async () => (await import('./durability/moves.ts')).runMovesSeed),
   overload: scenario(async () => (await import('./memory/scenario.ts')).runMemorySeed),
   mistakes: scenario(async () => (await import('./memory/mistakes-scenario.ts')).runMistakesSeed),
+  leaks: scenario(async () => (await import('./memory/leaks-scenario.ts')).runLeaksSeed),
   neighbours: scenario(async () => (await import('./memory/neighbours-scenario.ts')).runNeighboursSeed),
   worker: scenario(async () => (await import('./worker/scenario.ts')).runWorkerSeed, 'promises', 'features'),
   state: scenario(async () => (await import('./state/scenario.ts')).runStateSeed, 'topics'),

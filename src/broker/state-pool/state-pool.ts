@@ -78,9 +78,9 @@ export class StatePool {
     this.#timer?.cancel();
   }
 
-  /** The room that the state did not take at the last measurement. */
-  get freeBytes(): number {
-    return Math.max(0, this.#limitBytes - this.#usedBytes);
+  /** Returns how much of this memory the state left free at the last measurement. */
+  freeBytes(ofBytes: number): number {
+    return Math.max(0, ofBytes - this.#usedBytes);
   }
 
   /** Returns the current figures. The owner that holds the most comes first. */

@@ -397,7 +397,7 @@ export class BrokerNode {
   }
 
   #makeStatePool(): StatePool {
-    const { budget, runtime, logger, logs } = this.#options;
+    const { budget, runtime, logger, logs, listeners } = this.#options;
     const pool = new StatePool({
       limitBytes: () => memoryShares(budget, this.#config).stateBytes,
       adviceFor: (poolBytes) => poolAdvice(budget, this.#config, poolBytes),
@@ -405,6 +405,7 @@ export class BrokerNode {
       logger: logger.named('kafka.server.KafkaApis'),
     });
     pool.sources.set('producers', () => producerSize(logs.logs()));
+    listeners.spareBytes = () => pool.freeBytes(this.#memory.poolBytes);
     return pool;
   }
 

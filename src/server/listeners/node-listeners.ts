@@ -51,9 +51,6 @@ import type { SaslListeners } from './sasl-listeners.ts';
  */
 const BACKLOG = 65_535;
 
-/** Sockets get an eighth of a broker's shared memory, and half of it is spare on a healthy node. */
-const SPARE_PER_SOCKET_BYTE = 4;
-
 const SECURITY_PROTOCOL_CODES: Readonly<Record<Endpoint['securityProtocol'], number>> = {
   PLAINTEXT: 0,
   SSL: 1,
@@ -125,7 +122,7 @@ export class NodeListeners {
   readonly traffic: ClientTraffic;
   readonly zeroCopy: ZeroCopy;
   /** Returns the memory that the broker has no other use for at the moment. Arriving requests may borrow half of it. */
-  spareBytes: () => number;
+  spareBytes: () => number = () => 0;
   /** Decides who may act as a node. It is replaced once the node has its authorizer. */
   authorization: Authorization = ALLOW_ALL;
   readonly #connectionRates: ConnectionRates | undefined;
@@ -138,7 +135,6 @@ export class NodeListeners {
   constructor(options: NodeListenersOptions) {
     this.#options = options;
     this.#hostname = options.hostname;
-    this.spareBytes = () => options.memory.socketBytes * SPARE_PER_SOCKET_BYTE;
     const ownFeatures = () => ({
       ...options.features(),
       identity: { clusterId: options.clusterId(), nodeId: options.config.nodeId },

@@ -17,7 +17,8 @@ import type { Stage } from './stage.ts';
 export const EVENTS: Topic = { name: 'events', partitions: 400 };
 const EVENT_PARTITIONS = Array.from({ length: 20 }, (_, index) => index);
 /** A few hundred requests fill this pool. */
-export const SMALL_POOL = { 'kts.memory.state.bytes': String(128 * 1024) };
+export const POOL_BYTES = 128 * 1024;
+export const SMALL_POOL = { 'kts.memory.state.bytes': String(POOL_BYTES) };
 export const KeyType = { group: 0, transaction: 1 } as const;
 
 /** Like real clients, it begins with a small request, from which the node learns the client id. */
