@@ -21,6 +21,12 @@ export const TABLES: Readonly<Record<string, string>> = {
 | 300 consumers catch up over TLS | {memory-peak-tls-300.kts} MB | {memory-peak-tls-300.rival} MB |
 | The 30 consumers, 30 producers of 900 KB records and a compaction of six million keys | {memory-peak.kts} MB | {memory-peak.rival} MB |
 `,
+  'client-state': `
+| Held in 512 MiB | kts | Kafka | Peak resident memory, kts / Kafka |
+| Producers with one batch | {state-producers.kts} | {state-producers.rival} | {state-producers-memory.kts} / {state-producers-memory.rival} MB |
+| Empty groups with 24 offsets | {state-groups.kts} | {state-groups.rival} | {state-groups-memory.kts} / {state-groups-memory.rival} MB |
+| Transactional ids | {state-transactions.kts} | {state-transactions.rival} | {state-transactions-memory.kts} / {state-transactions-memory.rival} MB |
+`,
   'old-consumer': `
 | Records | kts | Kafka 3.9 | Broker CPU time, kts / Kafka |
 | 1 KB | {old-consumer-1k.kts} MB/s | {old-consumer-1k.rival} MB/s | {old-consumer-1k-cpu.kts} / {old-consumer-1k-cpu.rival} s |

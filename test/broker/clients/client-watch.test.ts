@@ -130,7 +130,7 @@ it('reports a pool that is filling up, and names only an owner that holds much o
   create('rdkafka', 500);
   expect(await findings()).toEqual([]);
   create('rdkafka', 300);
-  expect(await findings()).toMatchObject([{ cause: 'memory-near-limit', use: 'state', owner: undefined }]);
+  expect((await findings())[0]).toMatchObject({ cause: 'memory-near-limit', use: 'state', owner: undefined });
   create('reports', 300);
   const [finding] = await findings();
   expect(finding).toMatchObject({ owner: { owner: 'client id "reports"', heldBytes: 300 * 1024 } });

@@ -2,15 +2,18 @@
 import { expect, it } from 'vitest';
 import { getOrCreate } from '../../../src/base/maps.ts';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
+import { StatePool } from '../../../src/broker/state-pool/state-pool.ts';
 import { FairMemory, Holder } from '../../../src/network/server/fair-memory.ts';
 import { FrameIntake } from '../../../src/network/server/frame-intake.ts';
 import { ServerConnection } from '../../../src/network/server/server-connection.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
+import { ProducerState } from '../../../src/storage/producers/producer-state.ts';
 import { outside } from '../../support/sim/outside.ts';
 import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
+import { runLeaksSeed } from './leaks-scenario.ts';
 import { runMistakesSeed } from './mistakes-scenario.ts';
 import { runNeighboursSeed } from './neighbours-scenario.ts';
 import { runMemorySeed } from './scenario.ts';
@@ -31,6 +34,12 @@ it('serves healthy clients beside slow uploads and at the limit of connections',
     const result = runNeighboursSeed(seed);
     return { ...result, seedsThatUseAQuarterOfTheRequestShare: Number(result.peaks.requests > 0.25) };
   }),
+);
+
+it.each(['1', '2', '3'])('rejects nobody while the pool has room with seed %s', { timeout: SEEDS_TIMEOUT_MS }, (seed) =>
+  outside(() =>
+    expect(runLeaksSeed(seed)).toMatchObject({ failure: null, rejections: expect.toSatisfy((count) => count > 0) }),
+  ),
 );
 
 type PlantedBug = readonly [name: string, says: RegExp, plant: () => (() => void)[]];
@@ -110,6 +119,32 @@ const PLANTED_GUESSES: readonly PlantedBug[] = [
   ],
 ];
 
+const PLANTED_POOL_BUGS: readonly PlantedBug[] = [
+  [
+    'a pool that takes all clients for one owner',
+    /was rejected, although/,
+    () => {
+      const { admit } = StatePool.prototype;
+      function asOneOwner(this: StatePool, ...[creator, ...rest]: Parameters<typeof admit>) {
+        return admit.call(this, { principal: creator.principal, clientId: 'all' }, ...rest);
+      }
+      return [replace(StatePool.prototype, 'admit', { value: asOneOwner })];
+    },
+  ],
+  [
+    'producers that are forgotten to make room',
+    /stored twice/,
+    () => {
+      const { check } = ProducerState.prototype;
+      function forgetting(this: ProducerState, ...batch: Parameters<typeof check>) {
+        if (this.size > 20) this.putBack(this.entries().next().value.producerId, undefined);
+        return check.apply(this, batch);
+      }
+      return [replace(ProducerState.prototype, 'check', { value: forgetting })];
+    },
+  ],
+];
+
 function search(run: typeof runMemorySeed, [, says, plant]: PlantedBug): Promise<void> {
   return expectFound(says, async (seed) => {
     const undos = plant();
@@ -128,3 +163,5 @@ it.each(PLANTED_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => 
 it.each(PLANTED_UNFAIRNESS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMistakesSeed, bug));
 
 it.each(PLANTED_GUESSES)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runNeighboursSeed, bug));
+
+it.each(PLANTED_POOL_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runLeaksSeed, bug));
