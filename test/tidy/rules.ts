@@ -230,6 +230,7 @@ export const MAX_CODE_LINES = 600;
 
 /** Data files, which are exempt from the size limit. */
 export const DATA_FILES: readonly RegExp[] = [
+  /^src\/protocol\/apis\.ts$/,
   /^src\/protocol\/messages\//,
   /^src\/protocol\/records\//,
   /^src\/config\/.*keys.*\.ts$/,

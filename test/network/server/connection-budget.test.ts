@@ -1,7 +1,9 @@
 import { beforeEach, expect, it } from 'vitest';
 import { MAX_EXTRA_CONNECTIONS } from '../../../src/network/server/connection-budget.ts';
+import { ApiKey } from '../../../src/protocol/apis.ts';
+import { ANONYMOUS } from '../../../src/security/principal.ts';
 import type { MemoryClient } from '../../support/memory-sockets.ts';
-import { listFrame, produceFrame, ServerHarness } from './server-harness.ts';
+import { idsOf, listFrame, produceFrame, ServerHarness, settled } from './server-harness.ts';
 
 const LIMIT = 100;
 const FETCHER = 'broker-2-fetcher-0';
@@ -69,6 +71,32 @@ it('admits a node at once, however many clients are waiting', () => {
   devices(2 * MAX_EXTRA_CONNECTIONS);
   expect([isServed(fetcher), fetcher.isClosed, closedOf(open), late.some(isServed)]).toEqual([true, false, 0, false]);
   expect(h.server.connections.size).toBe(LIMIT + MAX_EXTRA_CONNECTIONS);
+});
+
+it('decides about a connection that authenticates once it has done so', async () => {
+  const open = () => {
+    const login = {
+      maxReceiveBytes: 1000,
+      isComplete: false,
+      claims: (frame: Buffer) => !login.isComplete && frame.readInt16BE(0) === ApiKey.Produce,
+      async receive() {
+        login.isComplete = true;
+        return { response: null, principal: ANONYMOUS };
+      },
+      close() {},
+    };
+    return login;
+  };
+  await h.listen({ name: 'SASL', port: 9094, authenticator: { open } });
+  devices(LIMIT);
+  const peers = [FETCHER, 'orders'].map((clientId) => {
+    const peer = h.dial(undefined, 9094);
+    // The Produce frame stands for the credentials.
+    peer.send(Buffer.concat([listFrame(1, 0, clientId), produceFrame(2), listFrame(3, 0, clientId)]));
+    return peer;
+  });
+  await settled();
+  expect(peers.map((peer) => idsOf(peer.frames()))).toEqual([[1, 3], [1]]);
 });
 
 it('bounds the connections that claim to come from a node', () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { clientLoad, LookupRun } from '../../../../src/network/server/client-load.ts';
+import { API_KINDS, APIS } from '../../../../src/protocol/apis.ts';
 import { STATUS } from '../cluster/healthy-lookups.ts';
 import { always, setUp } from '../support.ts';
 
@@ -14,6 +15,7 @@ const many = (peerAt: (at: number) => ReturnType<typeof peer>) => Array.from({ l
 
 function sender(api: string, forMs: number, idleMs = 0) {
   const one = peer(NOW_MS, idleMs);
+  if (!APIS.some(({ name, kind }) => name === api && API_KINDS[kind].isLookup)) return [one];
   for (let agoMs = forMs; agoMs > 0; agoMs--) one.lookups.add(api, 'shop', NOW_MS - idleMs - agoMs);
   return [one];
 }
