@@ -21,7 +21,7 @@ import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import type { FeatureVersions } from './api-versions.ts';
 import type { Authenticator } from './authenticator.ts';
-import type { ClientTraffic } from './client-traffic.ts';
+import { ClientTraffic } from './client-traffic.ts';
 import { type ConnectionLimitOptions, ConnectionLimits, type PendingConnection } from './connection-limits.ts';
 import type { ConnectionShared, RequestMemory } from './connection-shared.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -48,12 +48,17 @@ const DEFAULT_MEMORY_BYTES = 64 * 1024 * 1024;
  */
 const LOGIN_MEMORY_BYTES = 16 * 1024 * 1024;
 
+/** The rest of the spare memory is left for its owner to grow into. */
+const BORROWED_PART = 1 / 2;
+
 export interface RequestServerOptions {
-  readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets'>;
+  readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets' | 'processMemory'>;
   readonly logger: Logger;
   readonly socketRequestMaxBytes: number;
   /** The memory limit for pending requests across all connections. */
   readonly queuedMaxRequestBytes?: number;
+  /** Returns the memory that the node has no other use for at the moment. Arriving frames may borrow a part of it. */
+  readonly spareBytes?: (() => number) | undefined;
   /** The memory limit for large responses that describe the cluster. */
   readonly listingBytes?: number;
   /** If absent, connections are not limited. */
@@ -62,8 +67,10 @@ export interface RequestServerOptions {
   readonly connectionsMaxIdleMs?: number;
   readonly backlog?: number;
   readonly socketBuffers?: SocketBufferSizes;
-  /** Beyond this number, the idle connections of the application with the most connections are closed. */
+  /** See `ConnectionBudget`. */
   readonly budgetedConnections?: number;
+  /** Called only at a limit of connections, which never closes a connection from another node. */
+  readonly isFromNode?: (connection: ServerConnection) => boolean;
   /** Called for each ApiVersions request. */
   readonly features: () => FeatureVersions;
   /** If absent, request times are not measured. */
@@ -74,7 +81,7 @@ export interface RequestServerOptions {
   readonly acceptsOldVersions?: boolean | undefined;
   /** If absent, the clients that send such versions are not recorded. */
   readonly oldClients?: OldClients | undefined;
-  /** If absent, traffic is not counted by application. */
+  /** If absent, the server keeps its applications to itself. */
   readonly traffic?: ClientTraffic | undefined;
   /** If absent, all records are copied. */
   readonly zeroCopy?: ZeroCopy;
@@ -155,7 +162,7 @@ export class RequestServer {
     this.#pool = new FramePool(Math.min(LARGEST, requestBytes));
     this.memory = {
       requests: new FairMemory(requestBytes),
-      arriving: new FairMemory(requestBytes),
+      arriving: new FairMemory(requestBytes, () => this.#borrowableBytes()),
       logins: new FairMemory(Math.min(LOGIN_MEMORY_BYTES, requestBytes / 4)),
     };
     this.#limits = new ConnectionLimits(options.limits ?? NO_LIMITS);
@@ -166,6 +173,12 @@ export class RequestServer {
       limits: this.#limits,
       memories: [this.memory.arriving, this.memory.logins],
       budgetedConnections: options.budgetedConnections ?? Number.POSITIVE_INFINITY,
+      isFromNode: options.isFromNode ?? (() => false),
+      limited: ({ listenerName, clientAddress }, isRejected) => {
+        if (isRejected) this.metrics.connectionsRefused++;
+        const reason = 'the memory budget has no room for more connections';
+        options.rejections?.connectionFailed('CONNECTION_LIMIT', listenerName, clientAddress, reason);
+      },
       maxIdleMs: options.connectionsMaxIdleMs ?? -1,
       forget: (connection) => this.#forget(connection),
     });
@@ -177,7 +190,7 @@ export class RequestServer {
       metrics: this.metrics,
       logger: options.logger,
       rejections: options.rejections,
-      traffic: options.traffic,
+      traffic: options.traffic ?? new ClientTraffic(options.runtime.clock),
       clock: options.runtime.clock,
       yielded: new YieldedConnections(options.runtime),
       listings: new ListingMemory({
@@ -190,6 +203,7 @@ export class RequestServer {
       responseBytes: 0,
       splitResponses: 0,
       lastRead: null,
+      identified: (connection) => this.#connections.budget.identified(connection),
       touched: (connection) => this.#connections.touch(connection),
       crowded: () => this.#connections.makeRoomLater(),
       closed: (connection) => this.#forget(connection),
@@ -291,6 +305,14 @@ export class RequestServer {
         resolve();
       };
     });
+  }
+
+  #borrowableBytes(): number {
+    const { spareBytes, runtime } = this.#options;
+    if (spareBytes === undefined) return 0;
+    const ofProcess = runtime.processMemory?.();
+    const freeBytes = ofProcess ? Math.max(0, ofProcess.limitBytes - ofProcess.usedBytes) : Number.POSITIVE_INFINITY;
+    return BORROWED_PART * Math.min(spareBytes(), freeBytes);
   }
 
   #arrive(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher): void {

@@ -8,16 +8,14 @@
 
 import { causeText } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
-import { ApiKey } from '../../protocol/apis.ts';
 import type { FrameTarget } from '../../protocol/frames.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import { ANONYMOUS, type Principal } from '../../security/principal.ts';
 import { LargeFrameError, TextProtocolError } from '../frame-reader.ts';
-import { applicationKey } from './application.ts';
+import { type Application, applicationKey } from './application.ts';
 import type { Authenticator } from './authenticator.ts';
 import { LookupRun } from './client-load.ts';
-import type { ClientAccount } from './client-traffic.ts';
 import { ConnectionLogin } from './connection-login.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { Dispatcher, DispatchOrigin } from './dispatcher.ts';
@@ -38,8 +36,13 @@ export const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 const CONNECTION_SHARE = 1 / 4;
 /** Node reads a busy socket up to 32 times in a row. After this much work, the other connections are read first. */
 const TIME_SLICE_MS = 2;
-/** A connection that has waited for memory gets this long to deliver the bytes that its client has sent meanwhile. */
-const RESUMED_GRACE_MS = 5000;
+/** TCP's shortest retransmission timeout. A shorter pause makes no sender back off. */
+const BACKOFF_PAUSE_MS = 200;
+/**
+ * While the node does not read, the kernel may drop packets, and the sender doubles its wait each time. So after a delay of the
+ * node's own, silence proves nothing until the default request timeout of the common clients has passed.
+ */
+const EXCUSED_MS = 30_000;
 
 export interface ServerConnectionOptions {
   readonly connection: Connection;
@@ -59,6 +62,7 @@ export class ServerConnection implements DispatchOrigin {
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly lookups: LookupRun = new LookupRun();
+  readonly intake: FrameIntake;
   principal: Principal = ANONYMOUS;
   clientSoftwareName = 'unknown';
   clientSoftwareVersion = 'unknown';
@@ -72,17 +76,16 @@ export class ServerConnection implements DispatchOrigin {
   readonly #connection: Connection;
   readonly #dispatcher: Dispatcher;
   readonly #shared: ConnectionShared;
-  readonly #intake: FrameIntake;
   readonly #pipeline: RequestPipeline;
   readonly #whenClosed = new Set<() => void>();
   readonly #done = (request: ServerRequest, outcome: Outcome): void => this.#finishLater(request, outcome);
-  /** The client id of the latest request, and the key that follows from it. */
-  #clientId: string | null = null;
-  #application: string | null = null;
-  #account: ClientAccount | null = null;
+  /** From the latest request. Undefined before the first one. */
+  #sentClientId: string | null | undefined;
+  #application: Application | null = null;
   #paused = false;
-  #resumedMs = Number.NEGATIVE_INFINITY;
-  /** The number of throttles and slow disks that currently mute the connection. */
+  #pausedMs = 0;
+  #excusedUntilMs = Number.NEGATIVE_INFINITY;
+  /** The number of throttles, slow disks and connection limits that currently mute the connection. */
   #mutes = 0;
   /**
    * As in Kafka, a client that has been throttled is not read beyond the Produce request being handled. Further
@@ -112,7 +115,7 @@ export class ServerConnection implements DispatchOrigin {
     this.connectedAtMs = shared.clock.monotonicMs();
     this.listenerName = options.listenerName;
     this.clientAddress = connection.remoteAddress;
-    this.#intake = new FrameIntake(connection, shared, {
+    this.intake = new FrameIntake(connection, shared, {
       application: () => this.application,
       retry: () => this.#proceed(),
     });
@@ -127,7 +130,7 @@ export class ServerConnection implements DispatchOrigin {
     if (connection.onRead === undefined) connection.onData((bytes) => this.#receive(bytes));
     else {
       connection.onRead(
-        () => this.#intake.reader.target(shared.scratch),
+        () => this.intake.reader.target(shared.scratch),
         (bytes) => this.#receive(bytes),
       );
     }
@@ -145,19 +148,17 @@ export class ServerConnection implements DispatchOrigin {
     return this.#pipeline.frameTarget;
   }
 
-  /** See `applicationKey`. */
-  get application(): string {
-    this.#application ??= applicationKey(this.principal, this.clientAddress, this.#clientId);
-    return this.#application;
+  get clientId(): string | null {
+    return this.#sentClientId ?? null;
   }
 
-  /** Null if the server does not count traffic, or the connection has closed. */
-  get account(): ClientAccount | null {
-    if (this.#account === null && this.#shared.traffic !== undefined && !this.#closed) {
-      this.#account = this.#shared.traffic.open(this, this.#clientId);
-      this.#pipeline.countSentBytesIn(this.#account.counts.bytesOut);
+  /** Must not be read after the connection has closed. */
+  get application(): Application {
+    if (this.#application === null) {
+      this.#application = this.#shared.traffic.open(this, this.clientId);
+      this.#pipeline.countSentBytesIn(this.#application.counts.bytesOut);
     }
-    return this.#account;
+    return this.#application;
   }
 
   /** Complete requests whose handlers have not started. */
@@ -176,7 +177,7 @@ export class ServerConnection implements DispatchOrigin {
    */
   get isBusy(): boolean {
     if (this.#mutes > 0) return this.#pipeline.isRunning;
-    return !this.#pipeline.isEnding && (!this.#pipeline.isIdle || this.#intake.hasFrame);
+    return !this.#pipeline.isEnding && (!this.#pipeline.isIdle || this.intake.hasFrame);
   }
 
   /** Which side must act next in the first authentication. Null if it is complete or not required. */
@@ -187,16 +188,12 @@ export class ServerConnection implements DispatchOrigin {
   /** Whether the connection holds memory for a large frame, and has long been waiting for the client to send or read. */
   isStalled(nowMs: number): boolean {
     const waitsForClient = !this.#paused || this.#pipeline.isPeerSlow;
-    return waitsForClient && nowMs - this.#resumedMs >= RESUMED_GRACE_MS && this.#intake.isStalled(nowMs);
+    return waitsForClient && nowMs >= this.#excusedUntilMs && this.intake.isStalled(nowMs);
   }
 
-  get isSuspect(): boolean {
-    return this.#intake.isSuspect;
-  }
-
-  /** See `FrameIntake.markSuspect`. */
-  markSuspect(): void {
-    this.#intake.markSuspect();
+  /** Called when the node has kept the client waiting. */
+  excuse(nowMs: number): void {
+    this.#excusedUntilMs = nowMs + EXCUSED_MS;
   }
 
   park(request: ServerRequest): void {
@@ -232,7 +229,7 @@ export class ServerConnection implements DispatchOrigin {
 
   /**
    * Stops reading and starting requests until the returned function is called. Started requests still get their
-   * responses. `isThrottled` is false if the reason is a slow disk and not the client's quota.
+   * responses. `isThrottled` is false unless the reason is the client's quota.
    */
   mute(isThrottled = true): () => void {
     this.#mutes++;
@@ -264,8 +261,7 @@ export class ServerConnection implements DispatchOrigin {
   }
 
   #leaveApplication(): void {
-    if (this.#account !== null) this.#account.openConnections--;
-    this.#account = null;
+    if (this.#application !== null) this.#application.openConnections--;
     this.#application = null;
   }
 
@@ -278,11 +274,12 @@ export class ServerConnection implements DispatchOrigin {
     this.#login = new ConnectionLogin(opened, {
       origin: this,
       dispatcher: this.#dispatcher,
-      intake: this.#intake,
+      intake: this.intake,
       pipeline: this.#pipeline,
       setPrincipal: (principal) => {
         this.principal = principal;
         this.#leaveApplication();
+        this.#shared.identified(this);
       },
       proceed: () => {
         this.#pipeline.flush();
@@ -299,11 +296,11 @@ export class ServerConnection implements DispatchOrigin {
     if (this.#closing) return;
     this.#shared.metrics.bytesIn += bytes.length;
     this.#shared.touched(this);
-    this.#intake.noteRead(bytes.length, this.lastActiveMs);
+    this.intake.noteRead(bytes.length, this.lastActiveMs);
     if (this.#fourLetterReply !== undefined && this.#servedFourLetterCommand(bytes)) return;
-    if (this.#intake.reader.push(bytes)) return;
+    if (this.intake.reader.push(bytes)) return;
     this.#proceed();
-    this.#intake.reader.keep();
+    this.intake.reader.keep();
     if (this.#busyMs >= TIME_SLICE_MS) return;
     if (this.#shared.lastRead !== this) this.#busyMs = 0;
     this.#shared.lastRead = this;
@@ -364,7 +361,7 @@ export class ServerConnection implements DispatchOrigin {
    * system calls.
    */
   get #isQuietSlowReader(): boolean {
-    return this.#pipeline.isPeerSlow && this.#pipeline.isIdle && this.#intake.isEmpty && this.#mutes === 0;
+    return this.#pipeline.isPeerSlow && this.#pipeline.isIdle && this.intake.isEmpty && this.#mutes === 0;
   }
 
   /** Returns false if a limit stopped the reading. */
@@ -389,8 +386,8 @@ export class ServerConnection implements DispatchOrigin {
    * reading.
    */
   #readFrame(): boolean | null {
-    const frame = this.#intake.peek();
-    if (frame === null) return !this.#intake.awaitsMemory;
+    const frame = this.intake.peek();
+    if (frame === null) return !this.intake.awaitsMemory;
     const loading = this.#dispatcher.whenLoaded(frame);
     if (loading !== null) {
       void loading.then((isServed) => (isServed ? this.#proceed() : this.finish()));
@@ -398,14 +395,14 @@ export class ServerConnection implements DispatchOrigin {
     }
     if (this.#login?.claims(frame)) {
       if (!this.#pipeline.isIdle) return false;
-      this.#intake.take();
+      this.intake.take();
       void this.#login.evaluate(frame);
       return false;
     }
-    const holder = this.#intake.admit(frame, this.#pipeline.isIdle);
+    const holder = this.intake.admit(frame, this.#pipeline.isIdle);
     if (holder === null) return false;
     this.#enqueue(frame, holder);
-    this.#intake.take();
+    this.intake.take();
     return null;
   }
 
@@ -430,14 +427,14 @@ export class ServerConnection implements DispatchOrigin {
       throw error;
     }
     request.holder = holder;
-    if (request.clientId !== this.#clientId) {
-      this.#clientId = request.clientId;
+    if (request.clientId !== this.#sentClientId) {
+      this.#sentClientId = request.clientId;
       this.#leaveApplication();
+      this.#shared.identified(this);
     }
-    request.account = this.account;
-    request.account?.received(frame.length, this.lastActiveMs);
-    // Produce and Fetch have the lowest keys.
-    if (request.apiKey > ApiKey.Fetch) this.lookups.add(request.row.name, request.clientId, this.lastActiveMs);
+    request.account = this.application;
+    request.account.received(frame.length, this.lastActiveMs);
+    if (request.row.isLookup) this.lookups.add(request.row.name, request.clientId, this.lastActiveMs);
     this.#pipeline.requests.add(request);
   }
 
@@ -494,6 +491,7 @@ export class ServerConnection implements DispatchOrigin {
   #pause(isBackpressure = true): void {
     if (this.#paused) return;
     this.#paused = true;
+    this.#pausedMs = this.#shared.clock.monotonicMs();
     if (isBackpressure) this.#shared.metrics.pauses++;
     this.#connection.pause();
   }
@@ -501,7 +499,8 @@ export class ServerConnection implements DispatchOrigin {
   #resume(): void {
     if (!this.#paused || this.#busyMs >= TIME_SLICE_MS) return;
     this.#paused = false;
-    if (this.#intake.isMidLargeFrame) this.#resumedMs = this.#shared.clock.monotonicMs();
+    const nowMs = this.#shared.clock.monotonicMs();
+    if (nowMs - this.#pausedMs >= BACKOFF_PAUSE_MS) this.excuse(nowMs);
     this.#connection.resume();
   }
 
@@ -536,12 +535,13 @@ export class ServerConnection implements DispatchOrigin {
   /** Clients reset connections all the time, whereas a lack of buffer space concerns the node's operator. */
   #logFailure(error: NodeJS.ErrnoException): void {
     const level = error.code === 'ENOBUFS' ? 'info' : 'debug';
-    this.#shared.logger[level](`Connection ${this.connectionId} of ${this.application} failed: ${causeText(error)}`);
+    const application = applicationKey(this.principal, this.clientAddress, this.clientId);
+    this.#shared.logger[level](`Connection ${this.connectionId} of ${application} failed: ${causeText(error)}`);
   }
 
   #dropUnstarted(): void {
     this.#pipeline.dropUnstarted();
-    this.#intake.stop();
+    this.intake.stop();
   }
 
   #onClosed(error: Error | undefined): void {
@@ -550,7 +550,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#closing = true;
     this.#login?.close();
     if (error !== undefined) this.#logFailure(error);
-    this.#intake.releaseLarge();
+    this.intake.releaseLarge();
     this.#dropUnstarted();
     this.#pipeline.dropStarted();
     const listeners = [...this.#whenClosed];

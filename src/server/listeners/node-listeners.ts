@@ -35,12 +35,14 @@ import type { VoterEndpoint } from '../../raft/voters/voters.ts';
 import { addressesOf, canonicalHostName } from '../../runtime/net/host-names.ts';
 import { ANY_IPV4 } from '../../runtime/net/socket-options.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
+import { ALLOW_ALL, type Authorization } from '../../security/authorizer/authorization.ts';
 import type { FilePool } from '../../storage/file-pool.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { DescriptorBudget } from './descriptor-budget.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
 import type { ListenerThreads } from './listener-threads.ts';
+import { type Peer, peerNodeId } from './node-peers.ts';
 import type { SaslListeners } from './sasl-listeners.ts';
 
 /**
@@ -119,6 +121,10 @@ export class NodeListeners {
   readonly oldClients: OldClients;
   readonly traffic: ClientTraffic;
   readonly zeroCopy: ZeroCopy;
+  /** Returns the memory that the broker has no other use for at the moment. Arriving requests may borrow half of it. */
+  spareBytes: () => number = () => 0;
+  /** Decides who may act as a node. It is replaced once the node has its authorizer. */
+  authorization: Authorization = ALLOW_ALL;
   readonly #connectionRates: ConnectionRates | undefined;
   #hostname: string;
   /** The configuration whose limits apply, or will apply once its host names are resolved. */
@@ -164,12 +170,19 @@ export class NodeListeners {
         rejections: this.rejections,
         oldClients: this.oldClients,
         traffic: this.traffic,
+        spareBytes: () => this.spareBytes(),
+        isFromNode: (peer) => this.#isFromBroker(peer),
         acceptsOldVersions: options.config[OLD_REQUEST_VERSIONS],
       }),
     };
     this.#controller = {
       table: this.#controllerTable(),
-      server: requestServer({ ...parts, features: ownFeatures, intercept: options.interceptController }),
+      server: requestServer({
+        ...parts,
+        features: ownFeatures,
+        isFromNode: (peer) => peerNodeId(peer, this.authorization) !== null,
+        intercept: options.interceptController,
+      }),
     };
   }
 
@@ -224,6 +237,12 @@ export class NodeListeners {
     const current = (): BrokerConfig => this.#latestConfig ?? config;
     const maxDefaultThreads = this.#options.memory.networkThreads;
     this.#threads = await openListenerThreads({ runtime, logger, config: current, maxDefaultThreads });
+  }
+
+  /** A device whose client id is a serial number is not taken for a broker. */
+  #isFromBroker(peer: Peer): boolean {
+    const id = peerNodeId(peer, this.authorization);
+    return id !== null && this.#options.quorum()?.loader.image.brokers.has(id) === true;
   }
 
   #sideOf(name: string): Side {
@@ -435,6 +454,8 @@ interface ServerParts {
   readonly acceptsOldVersions?: boolean;
   readonly oldClients?: OldClients;
   readonly traffic?: ClientTraffic;
+  readonly spareBytes?: () => number;
+  readonly isFromNode: (peer: Peer) => boolean;
   readonly requestMetrics?: RequestMetrics;
   readonly connectionRates: ConnectionRates | undefined;
   readonly descriptors: DescriptorBudget;
@@ -453,6 +474,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     listingBytes: options.memory.listingBytes,
     socketBuffers: options.memory.socketBuffers,
     budgetedConnections: options.memory.connections,
+    isFromNode: options.isFromNode,
     connectionsMaxIdleMs: config['connections.max.idle.ms'],
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
     hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),
@@ -461,6 +483,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     acceptsOldVersions: options.acceptsOldVersions,
     oldClients: options.oldClients,
     traffic: options.traffic,
+    spareBytes: options.spareBytes,
     intercept: options.intercept,
     features,
     onBug,

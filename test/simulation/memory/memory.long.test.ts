@@ -1,15 +1,21 @@
 /** Fixed seeds of the memory budget's simulation. `npm run simulate -- overload mistakes --runs 500` runs more. */
 import { expect, it } from 'vitest';
+import { getOrCreate } from '../../../src/base/maps.ts';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
-import { FairMemory } from '../../../src/network/server/fair-memory.ts';
+import { StatePool } from '../../../src/broker/state-pool/state-pool.ts';
+import { FairMemory, Holder } from '../../../src/network/server/fair-memory.ts';
+import { FrameIntake } from '../../../src/network/server/frame-intake.ts';
 import { ServerConnection } from '../../../src/network/server/server-connection.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
+import { ProducerState } from '../../../src/storage/producers/producer-state.ts';
 import { outside } from '../../support/sim/outside.ts';
 import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
+import { runLeaksSeed } from './leaks-scenario.ts';
 import { runMistakesSeed } from './mistakes-scenario.ts';
+import { runNeighboursSeed } from './neighbours-scenario.ts';
 import { runMemorySeed } from './scenario.ts';
 
 it('keeps the budget and serves every client', { timeout: SEEDS_TIMEOUT_MS }, () =>
@@ -23,6 +29,19 @@ it.each(['2', '36'])('serves a well-behaved application beside mistakes with see
   outside(() => expect(runMistakesSeed(seed).failure).toBeNull()),
 );
 
+it('serves healthy clients beside slow uploads and at the limit of connections', { timeout: SEEDS_TIMEOUT_MS }, () =>
+  expectSeedsToPass(['1', '2', '3'], (seed) => {
+    const result = runNeighboursSeed(seed);
+    return { ...result, seedsThatUseAQuarterOfTheRequestShare: Number(result.peaks.requests > 0.25) };
+  }),
+);
+
+it.each(['1', '2', '3'])('rejects nobody while the pool has room with seed %s', { timeout: SEEDS_TIMEOUT_MS }, (seed) =>
+  outside(() =>
+    expect(runLeaksSeed(seed)).toMatchObject({ failure: null, rejections: expect.toSatisfy((count) => count > 0) }),
+  ),
+);
+
 type PlantedBug = readonly [name: string, says: RegExp, plant: () => (() => void)[]];
 
 const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -31,7 +50,7 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     /requests take/,
     () => [
       replace(FairMemory.prototype, 'tryReserve', {
-        value(this: FairMemory, _client: string, bytes: number) {
+        value(this: FairMemory, _holder: Holder, bytes: number) {
           return this.reserveExempt(bytes);
         },
       }),
@@ -50,8 +69,8 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     /no progress/,
     () => {
       const { reserve } = FairMemory.prototype;
-      function withoutRetry(this: FairMemory, client: string, bytes: number) {
-        return reserve.call(this, client, bytes, () => {});
+      function withoutRetry(this: FairMemory, holder: Holder, bytes: number) {
+        return reserve.call(this, holder, bytes, () => {});
       }
       return [replace(FairMemory.prototype, 'reserve', { value: withoutRetry })];
     },
@@ -69,15 +88,17 @@ const PLANTED_UNFAIRNESS: readonly PlantedBug[] = [
     /not acknowledged promptly/,
     () => {
       const { reserve, tryReserve } = FairMemory.prototype;
+      const holders = new Map<FairMemory, Holder>();
+      const holderOf = (memory: FairMemory) => getOrCreate(holders, memory, () => new Holder());
       return [
         replace(FairMemory.prototype, 'reserve', {
-          value(this: FairMemory, _client: string, bytes: number, retry: () => void) {
-            return reserve.call(this, 'all', bytes, retry);
+          value(this: FairMemory, _holder: Holder, bytes: number, retry: () => void) {
+            return reserve.call(this, holderOf(this), bytes, retry);
           },
         }),
         replace(FairMemory.prototype, 'tryReserve', {
-          value(this: FairMemory, _client: string, bytes: number) {
-            return tryReserve.call(this, 'all', bytes);
+          value(this: FairMemory, _holder: Holder, bytes: number) {
+            return tryReserve.call(this, holderOf(this), bytes);
           },
         }),
       ];
@@ -87,6 +108,40 @@ const PLANTED_UNFAIRNESS: readonly PlantedBug[] = [
     'parked requests that keep their memory',
     /large group did not form/,
     () => [replace(ServerConnection.prototype, 'park', { value: () => {} })],
+  ],
+];
+
+const PLANTED_GUESSES: readonly PlantedBug[] = [
+  [
+    'slow uploads that share a queue with fast ones',
+    /not acknowledged promptly/,
+    () => [replace(FrameIntake.prototype, 'markSlow', { value: () => {} })],
+  ],
+];
+
+const PLANTED_POOL_BUGS: readonly PlantedBug[] = [
+  [
+    'a pool that takes all clients for one owner',
+    /was rejected, although/,
+    () => {
+      const { admit } = StatePool.prototype;
+      function asOneOwner(this: StatePool, ...[creator, ...rest]: Parameters<typeof admit>) {
+        return admit.call(this, { principal: creator.principal, clientId: 'all' }, ...rest);
+      }
+      return [replace(StatePool.prototype, 'admit', { value: asOneOwner })];
+    },
+  ],
+  [
+    'producers that are forgotten to make room',
+    /stored twice/,
+    () => {
+      const { check } = ProducerState.prototype;
+      function forgetting(this: ProducerState, ...batch: Parameters<typeof check>) {
+        if (this.size > 20) this.putBack(this.entries().next().value.producerId, undefined);
+        return check.apply(this, batch);
+      }
+      return [replace(ProducerState.prototype, 'check', { value: forgetting })];
+    },
   ],
 ];
 
@@ -106,3 +161,7 @@ function search(run: typeof runMemorySeed, [, says, plant]: PlantedBug): Promise
 it.each(PLANTED_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMemorySeed, bug));
 
 it.each(PLANTED_UNFAIRNESS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMistakesSeed, bug));
+
+it.each(PLANTED_GUESSES)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runNeighboursSeed, bug));
+
+it.each(PLANTED_POOL_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runLeaksSeed, bug));
