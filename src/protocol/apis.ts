@@ -866,6 +866,7 @@ const KTS_DEFINITIONS = {
   DeleteIdleState: {
     // Other vendors number their own APIs from 10,000, and must never take this request for one of theirs.
     key: 21_587,
+    kind: 'admin',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,

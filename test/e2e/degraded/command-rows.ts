@@ -1,7 +1,7 @@
 /** Every command that reads from a cluster, with its expected answers. The others are listed with a reason. */
 
 import { DENIED, type Row, reassignmentsWithoutQuorum, withoutBroker2, withoutQuorum } from './row.ts';
-import { ENGINE } from './states.ts';
+import { ENGINE, STATES } from './states.ts';
 
 const lines = (count: number) => new RegExp(`^(?:.+\\n){${count}}$`);
 const OPEN = /records of orders-0 \(offsets 5 to 10\) were not read: an open transaction/;
@@ -242,7 +242,11 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
   },
   'cluster memory --output json': {
     right: /"broker":1,.*"use":"state".*"broker":2,/,
-    except: { ...withoutBroker2(6, '__consumer_offsets-1', /"broker":1,.*"use":"state"/), ...denied() },
+    except: {
+      ...withoutBroker2(6, '__consumer_offsets-1', /"broker":1,.*"use":"state"/),
+      ...(ENGINE === 'kafka' && Object.fromEntries(STATES.map((state) => [state, { code: 4, says: /only kts/ }]))),
+      ...denied(),
+    },
   },
   'delegation-tokens --describe': { right: /Total number of tokens : 1\n.*User:alice/s },
   'cluster cluster-id': { right: /Cluster ID: \S{22}/ },
