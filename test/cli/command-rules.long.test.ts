@@ -51,7 +51,7 @@ const LISTS: Readonly<Record<string, readonly [line: string, pattern: string, ke
 /** The other results with rows, each with its arguments. */
 const TABLES: Readonly<Record<string, string>> = {
   ...each('', 'top', 'broker-api-versions', 'cluster list-endpoints', 'cluster api-versions'),
-  ...each('', 'cluster status', 'cluster silences', 'metadata-quorum describe', 'diff'),
+  ...each('', 'cluster status', 'cluster memory', 'cluster silences', 'metadata-quorum describe', 'diff'),
   'dead-letters': 'failed',
   'dead-letters --list': 'failed',
   'transactions describe': 'billing',

@@ -141,7 +141,7 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
   ...each('--feature group.version=1', 'features upgrade', 'features downgrade', 'features disable'),
   ...each('--id 1', 'cluster unregister', 'cluster unregister-controller', 'cluster unsilence'),
   'cluster silence': '--broker 1 --duration 1h --reason r',
-  ...each('--transactional-id x', 'transactions describe', 'transactions force-terminate'),
+  ...each('--transactional-id x', 'transactions describe', 'transactions force-terminate', 'transactions delete'),
   ...each('--topic t --partition 0', 'transactions describe-producers', 'transactions abort'),
   'transactions forceTerminateTransaction': '--transactionalId x',
   'metadata-quorum remove-controller': '-i 1 -d AAAAAAAAAAAAAAAAAAAAAg',

@@ -167,6 +167,8 @@ const KAFKA_PREVIEWS = [
     '--producer-id 1 --producer-epoch 0 --coordinator-epoch 0',
   ),
   ...lines('transactions', 'force-terminate --transactional-id x', 'forceTerminateTransaction --transactionalId x'),
+  'transactions delete x',
+  'consumer-groups --delete bill* --older-than 0',
   ...lines('client-metrics', '--alter m --metrics org', '--delete m'),
   'users --create ana',
   ...lines('delegation-tokens', '--create --owner-principal User:admin', '--renew --hmac AAAA', '--expire --hmac AAAA'),
