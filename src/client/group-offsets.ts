@@ -69,7 +69,7 @@ export async function offsetsOfGroups(
   const operation = 'listConsumerGroupOffsets';
   await cluster.refresh([], { deadline, operation });
   const perBroker = await askAllBrokers(cluster, { ...silence, deadline, operation }, async (options) => {
-    const groups = (await listGroupsOf(cluster, {}, options)).filter(isSelected);
+    const groups = (await listGroupsOf(cluster, {}, options, silence)).filter(isSelected);
     const found: Promise<GroupOffsets[]>[] = [];
     for (const [type, list] of Map.groupBy(groups, ({ type }) => type)) {
       const fetch: FetchPositions = type === 'Share' ? sharePositions : consumerPositions;

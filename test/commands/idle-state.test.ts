@@ -187,15 +187,27 @@ it.each([
   expect(await run(line)).toMatchObject({ exitCode: 4, stderr: expect.stringContaining(hint) });
 });
 
-it.each([
-  ['consumer-groups --list', 'ListGroups'],
-  ['groups', 'ListGroups'],
-  ['transactions list', 'ListTransactions'],
-] as const)('%s names cluster memory if the list is too long for a broker', async (line, api) => {
-  await withFault({ api, error: 'POLICY_VIOLATION' });
-  expect(await run(line)).toMatchObject({
-    exitCode: 4,
-    stderr: expect.stringMatching(/^kts: a broker has too many \w+ to list; kts cluster memory .*\n$/),
+describe('a list that is too long for a broker', () => {
+  it('fails for transactions, and names cluster memory', async () => {
+    await withFault({ api: 'ListTransactions', error: 'POLICY_VIOLATION' });
+    expect(await run('transactions list')).toMatchObject({
+      exitCode: 4,
+      stderr: expect.stringMatching(/^kts: a broker has too many transactions to list; kts cluster memory .*\n$/),
+    });
+  });
+
+  it.each(['consumer-groups --list', 'groups', 'lag'])('still gives %s the groups with members', async (line) => {
+    await useGroups(['left']);
+    await using client = connectTo(open);
+    await client.producer().send({ topic: 'orders', value: 'x' });
+    await using consumer = client.consumer({ groupId: 'reading', offsetReset: 'earliest' });
+    consumer.subscribe(['orders']);
+    while ((await consumer.poll(100)).length === 0);
+    for (const broker of [1, 2]) await withFault({ api: 'ListGroups', error: 'POLICY_VIOLATION', broker, times: 1 });
+    const { stdout, stderr } = await run(line);
+    expect(stdout).toContain('reading');
+    expect(stdout).not.toContain('left');
+    expect(stderr).toContain('too many empty groups to list them; kts cluster memory');
   });
 });
 

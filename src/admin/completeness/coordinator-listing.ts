@@ -14,6 +14,10 @@ import { DEFAULT_WAITS, type Waits } from './offset-lookup.ts';
 
 const COORDINATOR_TOPICS = { groups: '__consumer_offsets', transactions: '__transaction_state' } as const;
 
+const TOO_MANY = { reason: 'too-many' } as const;
+
+const isTooMany = (error: unknown): boolean => hasErrorCode(error, ErrorCode.POLICY_VIOLATION);
+
 export interface ListingOptions {
   readonly waits?: Waits | undefined;
   /** The caller has just fetched the metadata of all topics. */
@@ -36,9 +40,9 @@ export async function listFromCoordinators<Item>(
   const [found, brokersBefore] = await allInOrder([
     list({
       retryUntil: cluster.deadline(Math.min(waits.failoverMs, cluster.settings.apiTimeoutMs / 2)),
-      leaveOut: (broker, error) => gaps.push({ what, broker, ...causeOfError(error) }),
+      leaveOut: (broker, error) => gaps.push({ what, broker, ...(isTooMany(error) ? TOO_MANY : causeOfError(error)) }),
     }).catch((cause: unknown) => {
-      if (!hasErrorCode(cause, ErrorCode.POLICY_VIOLATION)) throw cause;
+      if (!isTooMany(cause)) throw cause;
       const message = `a broker has too many ${what} to list; kts cluster memory shows the commonest and how to delete them`;
       throw new KafkaError(ErrorCode.POLICY_VIOLATION, message, { cause });
     }),

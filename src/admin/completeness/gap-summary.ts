@@ -55,6 +55,7 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   'no-remote-metadata': 'that topic is missing or lacks some segments',
   unreadable: 'the broker cannot read the records from remote storage or its disk, and returned',
   'not-recorded': 'only kts brokers record them',
+  'too-many': 'the broker has too many empty groups to list them; kts cluster memory shows how to delete them',
   error: 'the broker returned',
 };
 
@@ -93,7 +94,7 @@ export function summarizeGaps(gaps: readonly Gap[]): GapSummary[] {
 
 /** The error for a gap that leaves no useful result. */
 export function gapError(gap: Gap, hint?: string): KtsError {
-  const isRejected = ['denied', 'not-recorded', 'error'].includes(gap.reason);
+  const isRejected = ['denied', 'not-recorded', 'too-many', 'error'].includes(gap.reason);
   const isGone = ['deleted', 'records-deleted', 'compacted', 'recreated'].includes(gap.reason);
   const exitCode = isRejected ? EXIT.refused : isGone ? EXIT.notFound : EXIT.unreachable;
   return new KtsError((summarizeGaps([gap])[0] as GapSummary).message, { exitCode, ...(hint && { hint }) });

@@ -44,6 +44,7 @@ export const GAP_REASONS = [
   'no-remote-metadata',
   'unreadable',
   'not-recorded',
+  'too-many',
   'error',
 ] as const;
 

@@ -12,7 +12,7 @@ import { mapTogether } from '../../base/map-concurrently.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { type GroupDescription, isOfConsumers } from '../../client/admin/groups.ts';
 import { ErrorCode, isCoordinatorGone } from '../../protocol/error-codes.ts';
-import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
 import { exitCodeOf, NO_COORDINATOR_HINT, remedyOf } from '../errors/exit-code.ts';
 import { javaText } from '../errors/java-exceptions.ts';
@@ -30,11 +30,7 @@ export function noCoordinator(group: string, error: KafkaError): CommandError {
 
 /** Returns the consumer group whose name is most similar to that of a missing group. */
 export async function similarGroup(client: GroupsClient, group: string): Promise<string | undefined> {
-  const { found } = await listConsumerGroups(client, {}, { waits: BRIEF_WAITS }).catch((error: unknown) => {
-    // A broker has too many groups to list.
-    if (hasErrorCode(error, ErrorCode.POLICY_VIOLATION)) return { found: [] };
-    throw error;
-  });
+  const { found } = await listConsumerGroups(client, {}, { waits: BRIEF_WAITS });
   return nearestWord(
     group,
     found.map(({ id }) => id).filter((id) => id !== group),

@@ -19,6 +19,7 @@ import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { errorOrNull, throwOnError, toKafkaError } from '../error-text.ts';
+import { STATES_WITH_MEMBERS } from '../group-state.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { askAllBrokers, type Silence } from './all-brokers.ts';
 
@@ -51,18 +52,26 @@ export async function listGroups(
   const deadline = cluster.deadline();
   await cluster.refresh([], { deadline, operation: 'findAllBrokers' });
   const about = { ...silence, deadline, operation: 'listGroups' };
-  const results = await askAllBrokers(cluster, about, (options) => listGroupsOf(cluster, filter, options));
+  const results = await askAllBrokers(cluster, about, (options) => listGroupsOf(cluster, filter, options, silence));
   return results.flat();
 }
 
-/** Lists the groups that one broker coordinates. */
+/**
+ * Lists the groups that one broker coordinates. If they are too many for one response, a caller that accepts a partial
+ * list is told so, and gets the groups that have members.
+ */
 export async function listGroupsOf(
   cluster: ClusterClient,
   filter: GroupFilter,
-  options: CallOptions,
+  options: CallOptions & { readonly node: number },
+  { leaveOut }: Silence,
 ): Promise<ListedGroup[]> {
   const { states = [], types = [] } = filter;
-  const result = await cluster.call(LIST_GROUPS, { statesFilter: states, typesFilter: types }, options);
+  let result = await cluster.call(LIST_GROUPS, { statesFilter: states, typesFilter: types }, options);
+  if (result.errorCode === ErrorCode.POLICY_VIOLATION && leaveOut !== undefined) {
+    leaveOut(options.node, toKafkaError(result.errorCode));
+    result = await cluster.call(LIST_GROUPS, { statesFilter: STATES_WITH_MEMBERS, typesFilter: types }, options);
+  }
   throwOnError(result.errorCode);
   let groups: ListedGroup[] = result.groups.map((g) => ({
     id: g.groupId,

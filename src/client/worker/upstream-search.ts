@@ -3,6 +3,7 @@
  * so a search finds the writers of all earlier records. Only a producer that is new to a partition needs another search.
  */
 import { baseOffsetAt, producerIdAt, wholeBatchSize } from '../../protocol/batch/batch.ts';
+import type { Silence } from '../admin/all-brokers.ts';
 import { fetchOffsets } from '../admin/committed-offsets.ts';
 import { isOfConsumers, listGroups } from '../admin/groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
@@ -66,7 +67,10 @@ export async function searchUpstream(
   topics: readonly string[],
 ): Promise<string[]> {
   const hashes = new Set(topics.map(hashOf));
-  const ids = (await listGroups(cluster).catch(unlessRetriable))?.filter(isOfConsumers).map(({ id }) => id) ?? [];
+  // If a broker has too many groups to list, the running workers are still found.
+  const silence: Silence = { retryUntil: cluster.deadline(), leaveOut: (_broker, error) => unlessRetriable(error) };
+  const groups = await listGroups(cluster, {}, silence).catch(unlessRetriable);
+  const ids = groups?.filter(isOfConsumers).map(({ id }) => id) ?? [];
   const found: string[] = [];
   const inspect = async (id: string): Promise<void> => {
     const offsets = await fetchOffsets(cluster, coordinators, id).catch(unlessRetriable);

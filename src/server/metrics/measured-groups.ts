@@ -1,4 +1,5 @@
 /** The groups that this broker coordinates, and the end offsets of the partitions that they read. */
+import { STATES_WITH_MEMBERS } from '../../client/group-state.ts';
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
 import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
@@ -7,15 +8,6 @@ import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import type { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { endKey, type RemoteEndOffsets } from './remote-end-offsets.ts';
-
-const STATES_WITH_MEMBERS = [
-  'preparingrebalance',
-  'completingrebalance',
-  'assigning',
-  'reconciling',
-  'stable',
-  'notready',
-];
 
 /** Leaves out the empty groups if there are too many to list. */
 async function listMeasured({ groups, services }: BrokerParts): Promise<ListedGroup[]> {

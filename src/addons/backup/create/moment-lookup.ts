@@ -94,16 +94,19 @@ export class MomentLookup {
     // Brokers before Kafka 3.0 support neither request.
     const unknown = (error: unknown) => void causeOfError(error);
     const described = await describeProducers(this.#cluster, places).catch(unknown);
-    const listed = await listTransactions(this.#cluster).catch(unknown);
+    const open = [...(described ?? [])].flatMap(([log, producers]) =>
+      (producers instanceof Error ? [] : producers).flatMap(
+        ({ producerId: producer, producerEpoch: epoch, transactionStartOffset: first }) =>
+          first < 0 ? [] : { log, producer, epoch, first },
+      ),
+    );
+    if (open.length === 0) return [];
+    const producerIds = [...new Set(open.map(({ producer }) => producer))];
+    const listed = await listTransactions(this.#cluster, { producerIds }).catch(unknown);
     const committing = new Set(
       listed?.flatMap(({ producerId, state }) => (state === 'PrepareCommit' ? producerId : [])),
     );
-    return [...(described ?? [])].flatMap(([log, producers]) =>
-      (producers instanceof Error ? [] : producers).flatMap(
-        ({ producerId: producer, producerEpoch: epoch, transactionStartOffset: first }) =>
-          first < 0 ? [] : { log, producer, epoch, first, isCommitting: committing.has(producer) },
-      ),
-    );
+    return open.map((part) => ({ ...part, isCommitting: committing.has(part.producer) }));
   }
 
   /** `marginMs` separates the settled transactions from the moment, so that the cut has room to move back. */
