@@ -56,6 +56,8 @@ export interface Sweep<Shard, Record, Item, Response> {
   /** Returns the items to work on, one page at a time. They may have changed by the time of their operation. */
   pagesOf(shard: Shard): Iterable<readonly Item[]>;
   operation(shard: Shard, items: readonly Item[]): CoordinatorResult<Record, Response>;
+  /** Ends the sweep early. The items that were already found are still worked on. */
+  readonly isDone?: (() => boolean) | undefined;
 }
 
 /** A sweep waits for the commit of each operation, so it collects this many items for one. */
@@ -124,27 +126,31 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
 
   /** Runs an internal sweep over every loaded shard. Failures are logged. */
   submitSweep<Item>(name: string, sweep: Sweep<Shard, Record, Item, unknown>): void {
-    for (const [coordinator, sweeping] of this.#sweep(sweep)) coordinator.logFailure(name, sweeping);
+    for (const [coordinator, sweeping] of this.#sweep(sweep, () => {})) coordinator.logFailure(name, sweeping);
   }
 
   /** Resolves with the responses of all operations. Rejects with a KafkaError while a shard is loading. */
   async sweep<Item, Response>(sweep: Sweep<Shard, Record, Item, Response>): Promise<Response[]> {
     this.readAll(() => {});
-    return (await Promise.all(this.#sweep(sweep).values())).flat();
+    const responses: Response[] = [];
+    await Promise.all(this.#sweep(sweep, (response) => responses.push(response)).values());
+    return responses;
   }
 
   /** The shards proceed independently, but share one time slice in each turn. */
-  #sweep<Item, Response>({ pagesOf, operation }: Sweep<Shard, Record, Item, Response>) {
+  #sweep<Item, Response>(
+    { pagesOf, operation, isDone }: Sweep<Shard, Record, Item, Response>,
+    respond: (response: Response) => void,
+  ) {
     const slicer = new TimeSlicer(this.#options);
     let nextSlice: Promise<void> | null = null;
-    const run = async (coordinator: PartitionCoordinator<Shard, Record>): Promise<Response[]> => {
-      const responses: Response[] = [];
+    const run = async (coordinator: PartitionCoordinator<Shard, Record>): Promise<void> => {
       const items: Item[] = [];
       const write = async (): Promise<void> => {
         const taken = items.splice(0, ITEMS_PER_OPERATION);
-        responses.push(await coordinator.write((shard) => operation(shard, taken)));
+        respond(await coordinator.write((shard) => operation(shard, taken)));
       };
-      for (const page of tryOr(() => coordinator.read(pagesOf), [])) {
+      for (const page of coordinator.read(pagesOf)) {
         for (const item of page) items.push(item);
         while (items.length >= ITEMS_PER_OPERATION) await write();
         while (slicer.shouldYield) {
@@ -153,12 +159,13 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
           });
           await nextSlice;
         }
-        if (this.#isClosed) return responses;
+        if (this.#isClosed) return;
+        if (isDone?.()) break;
       }
       if (items.length > 0) await write();
-      return responses;
     };
-    return new Map(this.#partitions.values().map((coordinator) => [coordinator, run(coordinator)]));
+    const active = this.#partitions.values().filter(({ isActive }) => isActive);
+    return new Map(active.map((coordinator) => [coordinator, run(coordinator)]));
   }
 
   /** Runs a query over committed state. Throws a KafkaError. */

@@ -96,6 +96,12 @@ export interface IdleEntry {
 
 export type IdleFilter = (id: string, idleSinceMs: number) => boolean;
 
+/** Lets an operator delete the groups or transactional ids that are not in use. */
+export interface IdleIds {
+  /** Offers each idle id to `isSelected` until `isDone`, and resolves with the ids that it has deleted. */
+  deleteIdle(isSelected: IdleFilter, isDone?: () => boolean): Promise<string[]>;
+}
+
 /** The services that the runtime provides to a shard. */
 export interface ShardContext<Record> {
   readonly partition: number;

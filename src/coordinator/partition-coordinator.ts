@@ -85,6 +85,10 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
       .named('org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime');
   }
 
+  get isActive(): boolean {
+    return this.#state === 'active';
+  }
+
   get leaderEpoch(): number {
     return this.#leaderEpoch;
   }
@@ -174,7 +178,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
 
   /** Runs an internal operation if the shard is active. */
   submit(name: string, operation: (shard: Shard) => OperationOutcome<Record, unknown>): void {
-    if (this.#state === 'active') this.logFailure(name, this.write(operation));
+    if (this.isActive) this.logFailure(name, this.write(operation));
   }
 
   logFailure(name: string, work: Promise<unknown>): void {

@@ -1,5 +1,6 @@
 /** The kts-only DeleteIdleState. Its response reveals nothing about an id that the client may not describe. */
 import { patternMatcher } from '../../base/name-pattern.ts';
+import type { IdleFilter, IdleIds } from '../../coordinator/coordinator-shard.ts';
 import { clientIdPattern } from '../../network/server/application.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -28,10 +29,6 @@ const PERMISSIONS = {
   groups: { type: ResourceType.GROUP, operation: Operation.DELETE },
   transactionalIds: { type: ResourceType.TRANSACTIONAL_ID, operation: Operation.WRITE },
 };
-
-interface IdleIds {
-  deleteIdle(isSelected: (id: string, idleSinceMs: number) => boolean): Promise<string[]>;
-}
 
 interface Deps extends Readonly<Record<IdleKind, IdleIds>> {
   readonly authorization: Authorization;
@@ -79,21 +76,24 @@ async function handleDeleteIdleState(
     shapes.set(shape, (shapes.get(shape) ?? 0) + 1);
     if (shapes.size > 2 * TRACKED_SHAPES) shapes = new Map(commonest(shapes, TRACKED_SHAPES));
   };
-  const deleted = await coordinators[kind].deleteIdle((id, idleSinceMs) => {
-    if (idleSinceMs >= cutoffMs || (count >= MAX_DELETIONS && !request.validateOnly)) return false;
+  const isDone = (): boolean => !request.validateOnly && count >= MAX_DELETIONS;
+  const logging = { ...QUIETLY, logIfAllowed: !request.validateOnly };
+  const isSelected: IdleFilter = (id, idleSinceMs) => {
+    if (idleSinceMs >= cutoffMs || isDone()) return false;
     const matching = patterns.filter(({ matches }) => matches(id));
     if (matching.length === 0 && !names.has(id)) return false;
     if (!seesAll && !authorization.authorize(context, Operation.DESCRIBE, type, id, QUIETLY)) return false;
     unmatched.delete(id);
     for (const { pattern } of matching) unmatched.delete(pattern);
     if (request.validateOnly) countShape(clientIdPattern(id));
-    if (!authorization.authorize(context, operation, type, id, QUIETLY)) {
+    if (!authorization.authorize(context, operation, type, id, logging)) {
       deniedCount++;
       return false;
     }
     if (count++ < SAMPLE_SIZE) sample.push(id);
     return !request.validateOnly;
-  });
+  };
+  const deleted = await coordinators[kind].deleteIdle(isSelected, isDone);
   return {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
@@ -101,7 +101,7 @@ async function handleDeleteIdleState(
     count: request.validateOnly ? count : deleted.length,
     sample: request.validateOnly ? sample : deleted.slice(0, SAMPLE_SIZE),
     deniedCount,
-    hasMore: !request.validateOnly && count >= MAX_DELETIONS,
+    hasMore: isDone(),
     unmatched: [...unmatched],
     shapes: commonest(shapes, REPORTED_SHAPES).map(([shape, count]) => ({ shape, count })),
   };

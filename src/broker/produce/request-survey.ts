@@ -1,4 +1,4 @@
-/** Looks once at the header of each batch in a Produce request, for the checks that concern the whole request. */
+/** Inspects the header of each batch in a Produce request, for the checks that concern the whole request. */
 import type { RequestContext } from '../../network/server/handler.ts';
 import {
   BATCH_HEADER_BYTES,

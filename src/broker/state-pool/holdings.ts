@@ -5,6 +5,7 @@
  * Invariant: an owner is never credited with more entries than it has created, minus all entries that have been removed since.
  */
 import type { StateSize } from '../../coordinator/coordinator.ts';
+import { Overdraft } from './overdraft.ts';
 
 const MAX_OWNERS = 1000;
 
@@ -12,26 +13,21 @@ export class Holdings {
   /** As last measured, plus what has been added since. */
   count = 0;
   bytes = 0;
-  /** The most entries that clients can have created through this broker since its start. */
-  #createdCount = 0;
+  readonly overdraft: Overdraft = new Overdraft();
   readonly #countByOwner = new Map<string, number>();
-
-  get createdBytes(): number {
-    return this.#bytesOf(this.#createdCount);
-  }
 
   get owners(): Iterable<string> {
     return this.#countByOwner.keys();
   }
 
   heldBytes(owner: string): number {
-    return this.#bytesOf(this.#countByOwner.get(owner) ?? 0);
+    const count = this.#countByOwner.get(owner) ?? 0;
+    return count === 0 ? 0 : (count * this.bytes) / this.count;
   }
 
   add(owner: string | null, { count, bytes }: StateSize): void {
     this.count += count;
     this.bytes += bytes;
-    this.#createdCount += count;
     if (owner === null || count === 0) return;
     const counts = this.#countByOwner;
     counts.set(owner, (counts.get(owner) ?? 0) + count);
@@ -44,14 +40,10 @@ export class Holdings {
     const removedCount = Math.max(0, this.count - count);
     this.count = count;
     this.bytes = bytes;
-    this.#createdCount = Math.min(this.#createdCount, count);
+    this.overdraft.repay(removedCount);
     for (const [owner, held] of this.#countByOwner) {
       if (held > removedCount) this.#countByOwner.set(owner, held - removedCount);
       else this.#countByOwner.delete(owner);
     }
-  }
-
-  #bytesOf(count: number): number {
-    return count === 0 ? 0 : (count * this.bytes) / this.count;
   }
 }

@@ -19,8 +19,8 @@ import { pause } from '../../runtime/scheduling/deadline.ts';
 import { Holdings } from './holdings.ts';
 
 const RESERVED_PART = 1 / 10;
-/** The part of the limit that clients other than the largest owner may always create, whatever the broker holds already. */
-const GUARANTEED_PART = 1 / 32;
+/** The part of the limit that clients may create beside a full pool, however much it holds. */
+const OVERDRAFT_PART = 1 / 32;
 /** A warning recommends a pool of this many times the state. */
 const RECOMMENDED_FACTOR = 1.5;
 /** Well within the clients' default request timeouts, and long enough that those with few retries outlast a short shortage. */
@@ -38,7 +38,7 @@ const RETRIED_ERRORS: Readonly<Record<StateKind, number>> = {
 export interface StatePoolOptions {
   /** May be infinite. */
   readonly limitBytes: () => number;
-  /** Returns the words that tell an operator how to get a pool of this size. */
+  /** Returns advice on how to get a pool of this size. */
   readonly adviceFor: (poolBytes: number) => string;
   readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly logger: Logger;
@@ -52,7 +52,6 @@ export class StatePool {
   readonly #options: StatePoolOptions;
   readonly #kinds = { producers: new Holdings(), groups: new Holdings(), transactionalIds: new Holdings() } as const;
   #limitBytes = 0;
-  #largestOwnerBytes = 0;
   #measuredMs = Number.NEGATIVE_INFINITY;
   /** Whether state has been added since the last measurement. Its size is then overestimated, because it may be packed. */
   #hasEstimates = false;
@@ -68,8 +67,7 @@ export class StatePool {
     const check = (): void => {
       this.start(Math.min(MAX_CHECK_INTERVAL_MS, 2 * delayMs));
       this.#measure();
-      if (this.#usedBytes > (1 - RESERVED_PART) * this.#limitBytes)
-        this.#warn('The memory for client state is too small');
+      if (this.#isNearlyFull) this.#warn('The memory for client state is too small');
     };
     this.#timer = this.#options.runtime.timers.after(delayMs, check, { unref: true });
   }
@@ -104,7 +102,8 @@ export class StatePool {
     const owner = ownerOf(creator.principal, creator.clientId);
     this.#measureIfDue();
     if (this.#hasEstimates && !this.#hasRoomFor(owner)) this.#measure();
-    if (!this.#hasRoomFor(owner)) return this.#hold(kind, this.#roomBytes > 0 ? owner : null);
+    if (!this.#hasRoomFor(owner)) return this.#hold(kind, this.#holdsMost(owner) ? owner : null);
+    if (this.#isFull) this.#kinds[kind].overdraft.add(owner, size);
     this.#kinds[kind].add(owner, size);
     this.#hasEstimates = true;
     return null;
@@ -114,13 +113,12 @@ export class StatePool {
     return this.#sum(({ bytes }) => bytes);
   }
 
-  get #roomBytes(): number {
-    const othersBytes = this.#createdBytes - this.#largestOwnerBytes;
-    return Math.max(this.#limitBytes - this.#usedBytes, GUARANTEED_PART * this.#limitBytes - othersBytes);
+  get #isFull(): boolean {
+    return this.#usedBytes >= this.#limitBytes;
   }
 
-  get #createdBytes(): number {
-    return this.#sum(({ createdBytes }) => createdBytes);
+  get #isNearlyFull(): boolean {
+    return this.#usedBytes > (1 - RESERVED_PART) * this.#limitBytes;
   }
 
   get #owners(): Set<string> {
@@ -131,11 +129,17 @@ export class StatePool {
     return this.#sum((holdings) => holdings.heldBytes(owner));
   }
 
+  /** Whether the pool is nearly full, and the owner holds most of it. */
+  #holdsMost(owner: string | null): boolean {
+    return owner !== null && this.#isNearlyFull && this.#heldBytes(owner) > this.#usedBytes / 2;
+  }
+
   #hasRoomFor(owner: string | null): boolean {
-    const roomBytes = this.#roomBytes;
-    if (owner === null || roomBytes >= RESERVED_PART * this.#limitBytes) return roomBytes > 0;
-    // State from before the start has no known owner, so an owner is compared with what came since, and with what is left.
-    return roomBytes > 0 && this.#heldBytes(owner) <= Math.max(this.#createdBytes / 2, roomBytes);
+    if (this.#holdsMost(owner)) return false;
+    if (!this.#isFull) return true;
+    // An owner's own part counts twice, so that it takes no more than it leaves.
+    const takenBytes = this.#sum(({ overdraft }) => overdraft.bytes + overdraft.bytesOf(owner));
+    return takenBytes < OVERDRAFT_PART * this.#limitBytes;
   }
 
   #sum(bytesOf: (holdings: Holdings) => number): number {
@@ -152,16 +156,17 @@ export class StatePool {
     this.#limitBytes = this.#options.limitBytes();
     this.#hasEstimates = false;
     for (const [kind, measure] of this.sources) this.#kinds[kind].update(measure());
-    this.#largestOwnerBytes = Math.max(0, ...this.#owners.values().map((owner) => this.#heldBytes(owner)));
+    if (!this.#isFull)
+      for (const { overdraft } of Object.values(this.#kinds)) overdraft.repay(Number.POSITIVE_INFINITY);
   }
 
-  /** `owner` is null if the pool is full for everybody. */
+  /** `owner` is null unless it holds most of the pool. */
   async #hold(kind: StateKind, owner: string | null): Promise<never> {
     const subject = 'New producers, groups and transactional ids';
     const reason =
       owner === null
         ? `${subject} must wait, because the broker's memory for them is full`
-        : `${subject} of ${owner} must wait, because the broker's memory for them is nearly full, and this client has filled it`;
+        : `${subject} of ${owner} must wait, because the broker's memory for them is nearly full, and this client holds most of it`;
     this.#warn(reason);
     await pause(this.#options.runtime, HOLD_MS);
     throw new KafkaError(RETRIED_ERRORS[kind], `${reason}. Run 'kts cluster memory' to see what holds it.`);

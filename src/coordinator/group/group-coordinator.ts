@@ -349,10 +349,10 @@ export class GroupCoordinator implements Coordinator {
     return collectListing(shards, this.#options.maxListed);
   }
 
-  /** Offers each group without members to `isSelected`, and resolves with the ids of those that it has deleted. */
-  async deleteIdle(isSelected: IdleFilter): Promise<string[]> {
+  /** A group is idle if it has no members. See `IdleIds`. */
+  async deleteIdle(isSelected: IdleFilter, isDone?: () => boolean): Promise<string[]> {
     const pagesOf = ({ context }: GroupShard) => idleGroups(context, isSelected);
-    return (await this.#runtime.sweep({ pagesOf, operation: deleteIdleGroups })).flat();
+    return (await this.#runtime.sweep({ pagesOf, operation: deleteIdleGroups, isDone })).flat();
   }
 
   describeGroups(apiVersion: number, groupIds: readonly string[]): DescribedGroup[] {

@@ -21,7 +21,7 @@ function current(context: GroupContext, groupId: string): IdleEntry[] {
   return asIdle(context, { group, offsets: () => context.offsets.ofGroup(groupId, 'latest') });
 }
 
-/** Returns the selected ones among the groups that are idle now, one page at a time. */
+/** Returns the idle groups that match, one page at a time. */
 export function idleGroups(context: GroupContext, isSelected: IdleFilter): Iterable<IdleEntry[]> {
   const objects = [...context.groups.committed()].flatMap(({ groupId }) => current(context, groupId));
   const packed = context.packed.snapshot().map((page) => page.flatMap((stored) => asIdle(context, stored)));

@@ -202,9 +202,9 @@ export class TransactionCoordinator implements Coordinator {
     return collectListing(shards, this.#options.maxListed);
   }
 
-  /** Offers each id without an open transaction to `isSelected`, and resolves with those that it has deleted. */
-  async deleteIdle(isSelected: IdleFilter): Promise<string[]> {
-    return (await this.#runtime.sweep(idleSweep(isSelected))).flat();
+  /** An id is idle if it has no open transaction. See `IdleIds`. */
+  async deleteIdle(isSelected: IdleFilter, isDone?: () => boolean): Promise<string[]> {
+    return (await this.#runtime.sweep({ ...idleSweep(isSelected), isDone })).flat();
   }
 
   #expire(): void {

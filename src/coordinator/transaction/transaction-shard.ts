@@ -175,7 +175,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     return ids;
   }
 
-  /** Returns the selected ones among the ids that are finished now, one page at a time. */
+  /** Returns the finished ids that match, one page at a time. */
   idle(isSelected: IdleFilter): Iterable<IdleEntry[]> {
     return this.#table.snapshot().map((page) =>
       page.flatMap(([id, metadata]) => {

@@ -109,7 +109,7 @@ export class TransactionTable implements TimelineState {
     this.#keptCount = Math.min(this.#keptCount, this.#objects.size);
     if (this.#objects.size <= this.#keptCount + half) return;
     const finished = [...this.#objects].filter(
-      ([, metadata]) => isFinished(metadata) && metadata.partitions.size === 0,
+      ([id, metadata]) => isFinished(metadata) && metadata.partitions.size === 0 && !this.hasPendingWrite(id),
     );
     for (const [transactionalId, metadata] of finished.slice(0, Math.max(0, finished.length - half))) {
       this.#objects.delete(transactionalId);

@@ -14,8 +14,8 @@ import type { ServerConnection } from './server-connection.ts';
 
 /** The connections beyond the budget: those that wait, and those of other nodes. */
 export const MAX_EXTRA_CONNECTIONS = 256;
-/** Longer than the interval between a consumer's heartbeats. */
-const IDLE_MS = 5000;
+/** Twice the default interval between a consumer's heartbeats. */
+const IDLE_MS = 10_000;
 /** The part of the budget that is freed at once, which keeps the search rare. */
 const CLOSED_PART = 1 / 50;
 
@@ -32,6 +32,11 @@ export interface ConnectionBudgetOptions {
   readonly limited: (connection: ServerConnection, isRejected: boolean) => void;
 }
 
+interface Names {
+  readonly owner: string | null;
+  readonly application: string;
+}
+
 interface Majority {
   readonly name: string;
   readonly connections: readonly ServerConnection[];
@@ -41,6 +46,8 @@ export class ConnectionBudget {
   readonly #options: ConnectionBudgetOptions;
   /** Oldest first. A connection that has identified itself is muted, and has the function that unmutes it. */
   readonly #waiting = new Map<ServerConnection, (() => void) | null>();
+  /** Naming all connections for each search would block the node for too long. */
+  readonly #names = new WeakMap<ServerConnection, Names>();
   readonly #warnings = new Cooldown();
 
   constructor(options: ConnectionBudgetOptions) {
@@ -57,14 +64,16 @@ export class ConnectionBudget {
     this.#waiting.set(connection, null);
     if (this.#waiting.size === 1) this.makeRoom();
     if (connections.size <= limit + MAX_EXTRA_CONNECTIONS) return;
-    // The newest connection may come from a node, and the oldest one's client has most likely given up.
-    const [oldest = connection] = this.#waiting.keys();
+    // A connection that has not identified itself may come from a node, and the oldest one's client has most likely given up.
+    const clients = this.#waiting.keys().filter((waiting) => this.#waiting.get(waiting) !== null);
+    const [oldest = connection] = Iterator.concat(clients, this.#waiting.keys());
     limited(oldest, true);
     close(oldest);
   }
 
   /** Called when a connection's user or client id has become known. */
   identified(connection: ServerConnection): void {
+    this.#names.delete(connection);
     if (this.#waiting.get(connection) !== null || connection.loginTurn !== null) return;
     if (this.#options.isFromNode(connection)) this.#waiting.delete(connection);
     else {
@@ -88,13 +97,11 @@ export class ConnectionBudget {
     if (this.#waiting.size === 0) return;
     const { connections, limit, clock, isFromNode, close } = this.#options;
     const admitted = [...connections].filter((connection) => !this.#waiting.has(connection));
-    const majority = findMajority(admitted);
+    const majority = findMajority(admitted, (connection) => this.#names.getOrInsertComputed(connection, namesOf));
     const nowMs = clock.monotonicMs();
     if (this.#warnings.permits(nowMs)) this.#warn(majority);
     const idle = (majority?.connections ?? [])
-      .filter(
-        (open) => nowMs - open.lastActiveMs >= IDLE_MS && !open.isBusy && open.intake.isEmpty && !isFromNode(open),
-      )
+      .filter((open) => nowMs - open.lastActiveMs >= IDLE_MS && !open.isInUse && !isFromNode(open))
       .sort((a, b) => a.lastActiveMs - b.lastActiveMs);
     const count = Math.max(connections.size - limit, Math.ceil(limit * CLOSED_PART));
     for (const connection of idle.slice(0, count)) close(connection);
@@ -111,8 +118,12 @@ export class ConnectionBudget {
   }
 }
 
+function namesOf({ principal, clientAddress, clientId }: ServerConnection): Names {
+  return { owner: ownerOf(principal, clientId), application: applicationKey(principal, clientAddress, clientId) };
+}
+
 /** An application has one address, so it only narrows an address's majority, and spares the other clients there. */
-function findMajority(connections: readonly ServerConnection[]): Majority | undefined {
+function findMajority(connections: readonly ServerConnection[], names: typeof namesOf): Majority | undefined {
   const by = (nameOf: (connection: ServerConnection) => string | null): Majority | undefined => {
     for (const [name, own] of Map.groupBy(connections, nameOf)) {
       if (name !== null && 2 * own.length > connections.length) return { name, connections: own };
@@ -120,9 +131,5 @@ function findMajority(connections: readonly ServerConnection[]): Majority | unde
     return undefined;
   };
   const address = by(({ clientAddress }) => clientAddress);
-  return (
-    by(({ principal, clientId }) => ownerOf(principal, clientId)) ??
-    (address && by(({ principal, clientAddress, clientId }) => applicationKey(principal, clientAddress, clientId))) ??
-    address
-  );
+  return by((open) => names(open).owner) ?? (address && by((open) => names(open).application)) ?? address;
 }

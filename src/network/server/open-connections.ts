@@ -125,7 +125,7 @@ export class OpenConnections {
   }
 
   /**
-   * Frees each application's holder for its fast uploads. The frames that wait behind a slow one move with it unless their connections
+   * Frees each application's holder for its fast uploads. The frames that are queued after a slow one move with it unless their connections
    * have proved faster, because a frozen process's frames would otherwise fill the holder again. The frame that began to wait last is
    * the most likely to be alive, so it comes first.
    */
@@ -135,11 +135,11 @@ export class OpenConnections {
     const slowedDown = new Set(
       slow.filter(({ intake }) => intake.pace === 'fast').map(({ application }) => application),
     );
-    const behind = [...this.#all]
+    const queued = [...this.#all]
       .filter(({ intake }) => intake.awaitsMemory && intake.pace !== 'slow')
       .filter(({ intake, application }) => (intake.pace === 'fast' ? slowedDown : applications).has(application));
-    behind.reverse().sort((a, b) => b.lastActiveMs - a.lastActiveMs);
-    for (const { intake } of [...slow, ...behind]) intake.markSlow();
+    queued.reverse().sort((a, b) => b.lastActiveMs - a.lastActiveMs);
+    for (const { intake } of [...slow, ...queued]) intake.markSlow();
     for (const memory of this.#options.memories) memory.wake();
   }
 

@@ -1,4 +1,4 @@
-/** Says who is answerable for what a client holds. Unlike an application, an owner never depends on the similarity of names. */
+/** Identifies the owner of a client's state and connections. Unlike an application, an owner never depends on the similarity of names. */
 import { excerpt } from '../../base/excerpt.ts';
 import { ANONYMOUS, type Principal, principalText } from '../../security/principal.ts';
 

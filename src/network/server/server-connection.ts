@@ -180,6 +180,11 @@ export class ServerConnection implements DispatchOrigin {
     return !this.#pipeline.isEnding && (!this.#pipeline.isIdle || this.intake.hasFrame);
   }
 
+  /** Whether a request or a response is on its way, or a request is being handled. */
+  get isInUse(): boolean {
+    return this.isBusy || !this.intake.isEmpty || this.#pipeline.isPeerSlow;
+  }
+
   /** Which side must act next in the first authentication. Null if it is complete or not required. */
   get loginTurn(): 'client' | 'node' | null {
     return this.#login?.turn ?? null;

@@ -9,9 +9,16 @@ import type { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { endKey, type RemoteEndOffsets } from './remote-end-offsets.ts';
 
-/** Leaves out the empty groups if there are too many to list. */
-async function listMeasured({ groups, services }: BrokerParts): Promise<ListedGroup[]> {
-  const states = new Set(groups.size.count > services.memory.listedEntries ? STATES_WITH_MEMBERS : []);
+/** Measuring a group costs about as much as listing this many. */
+const COST_FACTOR = 10;
+
+const hasTooMany = ({ groups, services }: BrokerParts): boolean =>
+  COST_FACTOR * groups.size.count > services.memory.listedEntries;
+
+/** Leaves out the empty groups if there are too many. */
+async function listMeasured(parts: BrokerParts): Promise<ListedGroup[]> {
+  const { groups, services } = parts;
+  const states = new Set(hasTooMany(parts) ? STATES_WITH_MEMBERS : []);
   return runInSlices(services.runtime, groups.listGroups({ states, types: new Set() }));
 }
 
@@ -26,8 +33,7 @@ export class MeasuredGroups {
   private constructor(parts: BrokerParts, listed: readonly ListedGroup[], remoteEnds: ReadonlyMap<string, number>) {
     this.coordinator = parts.groups;
     this.listed = listed;
-    const { count } = parts.groups.size;
-    this.unlistedCount = count > parts.services.memory.listedEntries ? count - listed.length : 0;
+    this.unlistedCount = hasTooMany(parts) ? parts.groups.size.count - listed.length : 0;
     this.#replicas = parts.services.replicas;
     this.#remoteEnds = remoteEnds;
   }

@@ -9,7 +9,9 @@ import { ManualTime } from '../../support/manual-time.ts';
 
 const ENTRY_BYTES = 100;
 /** The pool has room for this many entries. */
-const CAPACITY = 1000;
+const CAPACITY = 2000;
+/** What a full pool still admits, if the estimates were exact. */
+const OVERDRAFT = CAPACITY / 32;
 const KINDS = ['producers', 'groups', 'transactionalIds'] as const;
 
 let time: ManualTime;
@@ -48,11 +50,13 @@ function leak(attempt: (index: number) => boolean): number {
   return count;
 }
 
+const fillsPool = (count: number): boolean => count >= CAPACITY && count <= CAPACITY + OVERDRAFT / 2;
+
 it('lets one kind fill the whole pool, and the three kinds share it', () => {
-  expect(leak(() => create('rdkafka', 'transactionalIds'))).toBe(CAPACITY);
+  expect(leak(() => create('rdkafka', 'transactionalIds'))).toSatisfy(fillsPool);
   counts.transactionalIds = 400;
   time.advance(1000);
-  expect(leak((index) => create('rdkafka', KINDS[index % 2]))).toBe(CAPACITY - 400);
+  expect(400 + leak((index) => create('rdkafka', KINDS[index % 2]))).toSatisfy(fillsPool);
   expect(logger.matching(/New producers, groups and transactional ids must wait.* is full/)).toHaveLength(1);
 });
 
@@ -66,7 +70,7 @@ it('keeps the last tenth from the owner that holds most, and from nobody with a 
 it.each(['rdkafka', 'sarama', 'producer-1', 'kafkajs', ''])(
   'blames nobody for the default client id %j',
   (clientId) => {
-    expect(leak(() => create(clientId))).toBe(CAPACITY);
+    expect(leak(() => create(clientId))).toSatisfy(fillsPool);
     expect(pool.describe().owners).toEqual([]);
   },
 );
@@ -81,18 +85,37 @@ it('admits an owner again once its state has been deleted, although others have 
   leak(() => create('job'));
   counts.groups = 0;
   time.advance(1000);
-  leak((index) => index < 950 && create('rdkafka'));
+  leak((index) => index < 0.95 * CAPACITY && create('rdkafka'));
   expect(create('job')).toBe(true);
 });
 
-it.each([950, 3000])('accepts a modest application beside a leak after a start with %d entries', (count) => {
-  counts.transactionalIds = count;
-  pool.start();
-  time.advance(1000);
-  expect(logger.matching(new RegExp(`too small.* provide ${1.5 * count * ENTRY_BYTES}$`))).toHaveLength(1);
-  expect(leak(() => create('job'))).toBeLessThan(CAPACITY / 20);
-  expect(KINDS.map((kind) => create('billing', kind))).toEqual([true, true, true]);
-  expect(leak(() => create('rdkafka'))).toBeLessThan(CAPACITY / 20);
+it.each([0.95 * CAPACITY, 3 * CAPACITY])(
+  'accepts a modest application beside a leak after a start with %d entries',
+  (count) => {
+    counts.transactionalIds = count;
+    pool.start();
+    time.advance(1000);
+    expect(logger.matching(new RegExp(`too small.* provide ${1.5 * count * ENTRY_BYTES}$`))).toHaveLength(1);
+    expect(leak(() => create('job'))).toBeLessThan(CAPACITY / 20 + OVERDRAFT);
+    expect([create('billing', 'producers'), create('billing', 'groups')]).toEqual([true, true]);
+    expect(leak(() => create('rdkafka'))).toBeLessThan(OVERDRAFT);
+  },
+);
+
+it('does not blame the only owner for the state that the broker started with', () => {
+  counts.groups = 0.91 * CAPACITY;
+  expect(counts.groups + leak(() => create('orders'))).toSatisfy(fillsPool);
+  expect(logger.matching(/orders/)).toEqual([]);
+});
+
+it('serves a named application beside a full pool for as long as its state comes and goes', () => {
+  leak(() => create('rdkafka'));
+  for (let round = 0; round < CAPACITY; round++) {
+    expect(create('billing', 'producers')).toBe(true);
+    counts.producers--;
+    time.advance(1000);
+  }
+  expect(counts.groups + leak(() => create('rdkafka'))).toSatisfy(fillsPool);
 });
 
 it('keeps room for the others if the entries of an owner grow beyond the limit', () => {
@@ -115,7 +138,11 @@ it.each([
 });
 
 it('delays an owner only if the pool is full, or nearly full and mostly its own', async () => {
-  const step = fc.record({ owner: fc.nat(2), count: fc.nat(700), isRemoval: fc.nat(3).map((draw) => draw === 0) });
+  const step = fc.record({
+    owner: fc.nat(2),
+    count: fc.nat(0.7 * CAPACITY),
+    isRemoval: fc.nat(3).map((draw) => draw === 0),
+  });
   await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
       reset();
@@ -130,8 +157,8 @@ it('delays an owner only if the pool is full, or nearly full and mostly its own'
         }
         const admitted = leak((index) => index < count && create(`app-${owner}`));
         held[owner] = before + admitted;
-        expect(counts.groups).toBeLessThanOrEqual(CAPACITY);
-        if (admitted === count || counts.groups === CAPACITY) continue;
+        expect(counts.groups).toBeLessThanOrEqual(CAPACITY + OVERDRAFT);
+        if (admitted === count || counts.groups >= CAPACITY) continue;
         expect(counts.groups).toBeGreaterThan(0.9 * CAPACITY);
         expect(held[owner]).toBeGreaterThan(counts.groups / 2);
       }

@@ -45,7 +45,7 @@ it.each([
 ])('closes the longest-idle connections if most have %s, and spares its neighbour', (_, open, name) => {
   const neighbour = connect('orders');
   const leaked = times(LIMIT - 1, open);
-  h.time.advance(5000);
+  h.time.advance(10_000);
   expect(isServed(connect('billing'))).toBe(true);
   expect([neighbour.isClosed, leaked[0]?.isClosed, leaked.at(-1)?.isClosed]).toEqual([false, true, false]);
   expect(h.logger.lines).toEqual([expect.stringContaining(name)]);
@@ -57,11 +57,35 @@ it('closes only idle connections of the address that has most, and never those o
   uploading.send(produceFrame(1, 1000, 'b').subarray(0, 100));
   const idle = times(LIMIT - 4, (index) => connect('x'.repeat(index)));
   const late = connect('billing');
-  h.time.advance(4000);
+  h.time.advance(9000);
   active.send(listFrame(1, 0, 'c'));
   expect([isServed(late), closedOf(idle)]).toEqual([false, 0]);
   h.time.advance(1000);
   expect([isServed(late), closedOf(idle), closedOf([fetcher, waiting, uploading, active])]).toEqual([true, 2, 0]);
+});
+
+it('keeps a connection that is still downloading a response', () => {
+  const downloading = connect('sensor');
+  const { list } = h.behaviour;
+  h.behaviour.list = () => ({
+    errorCode: 0,
+    groups: Array(2000).fill({ groupId: 'g'.repeat(1000), protocolType: '' }),
+  });
+  downloading.server.stalled = true;
+  downloading.send(listFrame(1, 0, 'sensor'));
+  h.behaviour.list = list;
+  const idle = devices(LIMIT - 1, 'sensor');
+  h.time.advance(10_000);
+  connect('billing');
+  expect([downloading.isClosed, closedOf(idle)]).toEqual([false, 2]);
+});
+
+it('lets a connection identify itself, however many clients arrive meanwhile', () => {
+  devices(LIMIT);
+  const fetcher = h.dial();
+  devices(2 * MAX_EXTRA_CONNECTIONS);
+  fetcher.send(listFrame(0, 0, FETCHER));
+  expect(isServed(fetcher)).toBe(true);
 });
 
 it('admits a node at once, however many clients are waiting', () => {
