@@ -151,7 +151,7 @@ export function mergedConfigs(config: BrokerConfig, dynamic: DynamicBrokerConfig
   if (dynamic.node.size === 0 && dynamic.cluster.size === 0) return config;
   const given = new Map(config.values.given);
   for (const [name, value] of [...dynamic.cluster, ...dynamic.node]) {
-    const row = BROKER_KEYS.get(withoutListenerPrefix(name));
+    const row = BROKER_KEYS.get(withoutListenerPrefix(name)) ?? KTS_BROKER_KEYS.get(name);
     if (row === undefined || row.update === 'read-only' || !isValidValue(row, value)) continue;
     given.set(name, withinBounds(config, name, value));
   }

@@ -219,9 +219,11 @@ describe('cluster memory', () => {
     expect(exitCode).toBe(0);
     expect(stdout.match(/^ *\d +pool +.*iB +ok$/gm)).toHaveLength(2);
     expect(stdout).toMatch(/groups +leak-\* +6\n/);
-    expect(stdout).toContain("kts transactions delete 'flink-*-*' --older-than 1d\n");
+    expect(stdout).toContain(
+      `kts transactions delete 'flink-*-*' --older-than 1d --bootstrap-server ${open.bootstrapServers}\n`,
+    );
     const { idle } = JSON.parse((await run('cluster memory --json')).stdout);
-    const command = "kts consumer-groups --delete 'leak-*' --older-than 1d";
+    const command = `kts consumer-groups --delete 'leak-*' --older-than 1d --bootstrap-server ${open.bootstrapServers}`;
     expect(idle).toContainEqual({ kind: 'groups', shape: 'leak-*', count: 6, command });
   });
 

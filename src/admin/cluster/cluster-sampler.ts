@@ -126,7 +126,9 @@ export class ClusterSampler {
     const ratesOf = this.#ratesSincePrevious(topics, atMs);
     this.#previous = { atMs, topics: new Map(topics.map((topic) => [topic.name, topic])) };
     const unreachable = [...directories.gaps, ...groups.gaps].filter(({ reason }) => reason === 'unreachable');
-    const isSilent = (id: number) => unreachable.some(({ broker }) => broker === id);
+    // A broker with very many groups can run out of time for them, although it responds.
+    const responding = new Set(directories.found.map(({ brokerId }) => brokerId));
+    const isSilent = (id: number) => !responding.has(id) && unreachable.some(({ broker }) => broker === id);
     return { topics, groups, directories, quorum, hasQuorum: !this.#quorum.isAbsent, isSilent, ratesOf };
   }
 

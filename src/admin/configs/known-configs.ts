@@ -27,7 +27,9 @@ export async function knownKeys(type: EntityType): Promise<readonly string[] | u
     }
     case 'brokers': {
       const { BROKER_KEYS } = await import('../../config/keys/broker-keys.ts');
-      const alterable = [...BROKER_KEYS.values()].filter((row) => !row.internal && row.update !== 'read-only');
+      const { KTS_BROKER_KEYS } = await import('../../config/keys/kts-keys.ts');
+      const rows = [...BROKER_KEYS.values().filter((row) => !row.internal), ...KTS_BROKER_KEYS.values()];
+      const alterable = rows.filter((row) => row.update !== 'read-only');
       return [...alterable.map((row) => row.name), ...THROTTLES];
     }
     case 'groups':

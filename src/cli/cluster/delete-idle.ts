@@ -55,7 +55,10 @@ function reportOmissions(command: Command<unknown>, preview: IdlePreview): void 
   if (problems.length > 0) command.exitCode = EXIT.partial;
   if (failure === undefined) return;
   if (deniedCount > 0) throw new KtsError(failure, { exitCode: EXIT.refused, hint: 'see kts acls --list' });
-  const hint = `only * is special, and ${noun}s are hidden without the Describe permission; see kts cluster memory`;
+  const hint =
+    selection.olderThanMs > 0
+      ? 'try a shorter --older-than, or omit it, with --dry-run'
+      : `only * is special, and ${noun}s are hidden without the Describe permission; see kts cluster memory`;
   throw new KtsError(failure, { exitCode: EXIT.notFound, hint });
 }
 

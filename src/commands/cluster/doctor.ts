@@ -14,8 +14,8 @@ import { connectOptions } from '../../cli/connection/connect-cluster.ts';
 import { printGaps } from '../../cli/errors/report-gaps.ts';
 import { durationOption } from '../../cli/parser/duration-option.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
-import { redactUrls } from '../../cli/redact-secrets.ts';
 import type { Sheet } from '../../cli/show/shown.ts';
+import { connectionArguments } from './connection-arguments.ts';
 import { causeText, diagnosisLines } from './diagnosis-text.ts';
 import type { ClusterResult } from './node-commands.ts';
 
@@ -23,13 +23,6 @@ import type { ClusterResult } from './node-commands.ts';
 const TIMEOUT_MS = 8_000;
 /** Ends before the diagnosis stops waiting, so that a worker that hangs is a finding. */
 const WORKER_TIMEOUT_MS = 6_000;
-
-/** `--command-property` is left out, because it may hold a secret. */
-function connectionArguments(options: ParsedOptions): string[] {
-  return ['bootstrap-server', 'profile', 'via', 'command-config'].flatMap((name) =>
-    options.values(name).flatMap((value) => [`--${name}`, redactUrls(value)]),
-  );
-}
 
 function exitCodeOf({ findings, isComplete }: Diagnosis): number {
   if (findings.some(({ severity }) => severity !== 'notice')) return EXIT.failed;

@@ -11,6 +11,7 @@ import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { tablesText } from '../../cli/show/print.ts';
 import { type Column, Formatted, type Sheet } from '../../cli/show/shown.ts';
 import { IDLE_KINDS } from '../../protocol/extensions/delete-idle-state.ts';
+import { connectionArguments } from './connection-arguments.ts';
 import type { ClusterResult } from './node-commands.ts';
 
 const SHOWN_SHAPES = 5;
@@ -28,12 +29,17 @@ const size = (head: string, key: string): Column => ({ head, key, right: true, f
 const COUNT: Column = { ...column('COUNT'), right: true, format: countText };
 
 /** A shape is a guess, so its command has no --force, and shows what it selects before it asks. */
-function shapesOf({ selection: { kind }, shapes }: IdlePreview) {
+function shapesOf({ selection: { kind }, shapes }: IdlePreview, connection: readonly string[]) {
   const repeated = shapes.filter(({ count }) => count > 1).slice(0, SHOWN_SHAPES);
   return repeated.map(({ shape, count }) => {
     // Clients choose the names, and a leading dash would make one an option.
     const pattern = shellQuoted(shape.replace(/^-/, '*'));
-    return { kind, shape, count, command: `${DELETE_COMMANDS[kind]} ${pattern} --older-than 1d` };
+    return {
+      kind,
+      shape,
+      count,
+      command: [DELETE_COMMANDS[kind], pattern, '--older-than 1d', ...connection.map(shellQuoted)].join(' '),
+    };
   });
 }
 
@@ -47,7 +53,8 @@ function useSheet(brokers: readonly BrokerMemory[]): Sheet {
       memory.map(({ use, count = null, usedBytes, limitBytes, isTight }) => {
         const row = [broker, new Formatted(use, LABELS[use]), count, usedBytes];
         if (use !== 'process' && use !== 'state') return [...row, null, null];
-        return [...row, limitBytes || new Formatted(0, 'none'), isTight ? 'nearly full' : 'ok'];
+        const state = !isTight ? 'ok' : usedBytes < limitBytes ? 'nearly full' : 'full';
+        return [...row, limitBytes || new Formatted(0, 'none'), state];
       }),
     ),
     legend: 'Producers, groups and transactional ids share the pool. A producer counts once for each partition.',
@@ -57,9 +64,19 @@ function useSheet(brokers: readonly BrokerMemory[]): Sheet {
 function ownerSheet(brokers: readonly BrokerMemory[]): Sheet {
   const isHidden = brokers.some(({ owners }) => owners === undefined);
   return {
-    columns: [column('BROKER'), column('LARGEST OWNERS', 'owner'), size('HELD', 'heldBytes'), column('DELAYED')],
+    columns: [
+      column('BROKER'),
+      column('LARGEST OWNERS', 'owner'),
+      size('HELD', 'heldBytes'),
+      column('WAITS', 'isDelayed'),
+    ],
     rows: brokers.flatMap(({ broker, owners = [] }) =>
-      owners.map(({ owner, heldBytes, isDelayed }) => [broker, owner, heldBytes, isDelayed]),
+      owners.map(({ owner, heldBytes, isDelayed }) => [
+        broker,
+        owner,
+        heldBytes,
+        new Formatted(isDelayed, isDelayed ? 'yes' : 'no'),
+      ]),
     ),
     legend: isHidden ? 'The largest owners are shown only with the Describe permission on the cluster.' : undefined,
   };
@@ -78,7 +95,7 @@ export async function clusterMemory(context: CommandContext, options: ParsedOpti
       throw gapError(gap, gap.reason === 'not-recorded' ? hint : undefined);
     }
     const previews = results.filter((preview) => preview !== null);
-    const idle = previews.flatMap(shapesOf);
+    const idle = previews.flatMap((preview) => shapesOf(preview, connectionArguments(options)));
     const idleSheet: Sheet = {
       columns: [column('IDLE', 'kind'), column('NAMES', 'shape'), COUNT],
       rows: idle.map(({ kind, shape, count }) => [LABELS[kind], shape, count]),

@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { counted } from '../../base/plural.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { BrokerMetadataPublisher } from '../../broker/broker-metadata-publisher.ts';
 import type { BrokerRequests } from '../../broker/broker-requests.ts';
@@ -293,7 +294,9 @@ export class BrokerNode {
     while (deferred.isOpeningRequired(loader.image)) await deferred.openRequired(loader.image);
     const strays = logs.renameStrays((log) => assignedDirectory(loader.image, config.nodeId, log));
     if (strays > 0)
-      logger.warn(`${strays} logs are not assigned to this broker's directories and were renamed to -stray`);
+      logger.warn(
+        `Appended -stray to ${counted(strays, 'log')} that the metadata does not assign to this broker's directories`,
+      );
     lifecycle.setIncompleteReplicas(reporter.incompleteReplicas(loader.image));
     this.#unfollow = [this.#metadataPublisher, reporter, this.#producerIdGuard].map((listener) =>
       loader.addPublisher(listener),

@@ -133,4 +133,7 @@ it('rejects the new transactional ids of an application that leaks them, until t
   });
   expect(responses[0]?.errorCode).toBe(ErrorCode.NONE);
   await vi.waitUntil(async () => (await initialize(leaking, 'one-more')) === ErrorCode.NONE, 30_000);
+  // Packing alone makes room for a few more.
+  const more = await Promise.all(Array.from({ length: 20_000 }, (_, index) => initialize(leaking, `more-${index}`)));
+  expect(new Set(more)).toEqual(new Set([ErrorCode.NONE]));
 }, 120_000);

@@ -93,13 +93,17 @@ export const MEMORY_CAUSES = {
       `broker ${broker} uses ${say.bytes(usedBytes)} of its ${say.bytes(limitBytes)} of memory${use === 'process' ? writerText(writer, say) : ' for producers, groups and transactional ids'}`,
       use === 'process'
         ? 'A container that exceeds its limit is killed.'
-        : 'When that memory is full, new ones must wait.',
+        : usedBytes < limitBytes
+          ? 'When that memory is full, new ones must wait.'
+          : 'That memory is full, so new ones must wait.',
       owner &&
         `At least ${say.bytes(owner.heldBytes)} belong to ${owner.owner}${owner.isDelayed ? ', whose new ones are waiting' : ''}.`,
     ],
     zh: ({ broker, use, usedBytes, limitBytes, writer, owner }, say) => [
       `Broker ${broker} ${use === 'process' ? '' : '用于生产者、消费者组和事务 ID '}的内存已使用 ${say.bytes(usedBytes)}，上限为 ${say.bytes(limitBytes)}`,
-      use === 'process' ? '容器超出内存上限后会被终止。' : '用满后，新的生产者、消费者组和事务 ID 必须等待。',
+      use === 'process'
+        ? '容器超出内存上限后会被终止。'
+        : `${usedBytes < limitBytes ? '用满后' : '该内存已用满'}，新的生产者、消费者组和事务 ID 必须等待。`,
       writerInChinese(writer, say),
       owner &&
         `其中至少 ${say.bytes(owner.heldBytes)} 属于 ${owner.owner}${owner.isDelayed ? '，其新建请求正在等待' : ''}。`,

@@ -164,8 +164,8 @@ export const APPLICATION_ADVICE = {
         : `用配额限制该${scope === 'user' ? '应用所属用户' : '客户端 ID '}的写入`,
   }),
   'raise-memory': {
-    en: "If the load is intended, raise kts.memory.bytes or the container's memory limit",
-    zh: '如果该负载符合预期，请调高 kts.memory.bytes 或容器的内存上限',
+    en: "If the load is intended, raise kts.memory.bytes or the container's memory limit, and kts.memory.state.bytes if it is set",
+    zh: '如果该负载符合预期，请调高 kts.memory.bytes 或容器的内存上限；如果设置了 kts.memory.state.bytes，也请调高它',
   },
   'reuse-names': {
     en: 'Unless this is intended, use a fixed name instead of one per request or restart. Consumers that each need every record must not share a group',
