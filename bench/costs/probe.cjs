@@ -5,7 +5,6 @@
  * The probe is CommonJS and uses Node's internal bindings, because TypeScript, `node:inspector` and `node:v8` would load
  * modules whose cost is to be counted. The check runs only on the pinned Node.js.
  */
-const path = require('node:path');
 const timers = require('node:timers');
 const { internalBinding } = require('internal/test/binding');
 
@@ -15,7 +14,7 @@ const CONTROL_FD = 3;
 const IDLE_TURNS = 2;
 const EAGAIN = 11;
 
-const { root, home, epochMs } = JSON.parse(process.env.COSTS_PROBE);
+const { home, epochMs } = JSON.parse(process.env.COSTS_PROBE);
 const fsBinding = internalBinding('fs');
 const { access, read, writeString, FSReqCallback } = fsBinding;
 
@@ -90,14 +89,6 @@ function redirect(file) {
   return file.startsWith('/proc/') || file.startsWith('/sys/') ? `${home}/absent` : file;
 }
 
-/** Resolving a path takes one call for each directory above it. */
-const ancestors = new Set([root, home].flatMap(ancestorsOf));
-
-function ancestorsOf(directory) {
-  const parent = path.dirname(directory);
-  return parent === directory ? [] : [parent, ...ancestorsOf(parent)];
-}
-
 /** How much a socket accepts at once depends on the kernel and on the reader, so the probe sends the rest, uncounted. */
 function sendingFully(sendfile, errno) {
   return (socket, file, offset, length) => {
@@ -121,9 +112,8 @@ let activity = 0;
 function counted(name, original) {
   return function (...args) {
     activity++;
-    const isPath = typeof args[0] === 'string' && name.startsWith('fs.');
-    if (!isPath || !ancestors.has(args[0])) systemCalls[name] = (systemCalls[name] ?? 0) + 1;
-    if (isPath) args[0] = redirect(args[0]);
+    systemCalls[name] = (systemCalls[name] ?? 0) + 1;
+    if (typeof args[0] === 'string' && name.startsWith('fs.')) args[0] = redirect(args[0]);
     return Reflect.apply(original, this, args);
   };
 }
@@ -249,8 +239,16 @@ function runUntilIdle(idleTurns, wasActive) {
     const pending = process.getActiveResourcesInfo().filter((name) => /^(FSReq|Immediate|GetAddr)/.test(name));
     if (activity !== activityBefore || pending.length > 0) runUntilIdle(0, true);
     else if (idleTurns + 1 < IDLE_TURNS) runUntilIdle(idleTurns + 1, wasActive);
-    else serveCommands({ wasActive });
+    else endRun(wasActive);
   });
+}
+
+let beforeRun;
+
+/** How often an idle process is run depends on how long the check waits for a response, so such runs are not counted. */
+function endRun(wasActive) {
+  if (!wasActive) ({ allocatedBytes, turns } = beforeRun);
+  serveCommands({ wasActive });
 }
 
 const commandBuffer = Buffer.alloc(256);
@@ -269,6 +267,7 @@ function serveCommands(firstReply) {
     const { advanceMs } = JSON.parse(commandBuffer.toString('utf8', 0, size));
     if (advanceMs === undefined) continue;
     if (advanceMs > 0) advanceClock(advanceMs);
+    beforeRun = { allocatedBytes, turns };
     return runUntilIdle(0, false);
   }
 }

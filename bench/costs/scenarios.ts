@@ -1,6 +1,5 @@
 /** The operations whose cost is counted, on real nodes of a built checkout. */
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
@@ -155,10 +154,20 @@ export function obstacleToCounting(): string | null {
   return nativeCrc() ? null : 'the optional package @node-rs/crc32 is not installed';
 }
 
+/** Copies what is needed to run the build of a checkout, and returns `target`. */
+export function copyBuild(root: string, target: string): string {
+  for (const name of ['bin', 'dist', 'package.json']) {
+    fs.cpSync(path.join(root, name), path.join(target, name), { recursive: true });
+  }
+  fs.symlinkSync(path.resolve(root, 'node_modules'), path.join(target, 'node_modules'));
+  return target;
+}
+
 /** Runs every scenario once on the build in the checkout `root`. */
 export async function measureCosts(root: string): Promise<Costs> {
-  using directory = fs.mkdtempDisposableSync(path.join(fs.realpathSync(os.tmpdir()), 'kts-costs-'));
-  const place = { root: fs.realpathSync(root), home: directory.path, epochMs: Date.now() };
+  // The cost of loading a module depends on its path, so the build runs from a copy, whatever TMPDIR is.
+  using directory = fs.mkdtempDisposableSync('/tmp/kts-costs-');
+  const place = { root: copyBuild(root, path.join(directory.path, 'kts')), home: directory.path, epochMs: Date.now() };
   await using cluster = new Cluster(place, await freePortsInARow(4));
   const node = await cluster.addNode();
   const start = countsWithCode(await node.takeWork());

@@ -32,7 +32,7 @@ const NODE_OPTIONS = [
 const RANDOM_BYTES = 256 * 1024;
 const CLOCK_STEP_MS = 20;
 /** Only ends a run that hangs. */
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 300_000;
 
 /** The work of a process since the last time that it was taken. The last two fields cover its whole life. */
 export interface Work {
