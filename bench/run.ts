@@ -6,6 +6,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { fetchKafka, installKcat, KAFKA_VERSION, OLD_VERSIONS_KAFKA } from '../scripts/foreign-programs.ts';
+import { KTS_VERSION } from '../src/base/versions.ts';
 import { type Engine, KTS_BIN } from './harness/broker.ts';
 import { combinePasses, comparison, passOrders } from './harness/passes.ts';
 import { checkRecordable, figuresOf, recordFigures } from './harness/results.ts';
@@ -294,6 +295,7 @@ async function main(): Promise<void> {
     if (given.json === undefined) return;
     const result = {
       machine: about,
+      version: KTS_VERSION,
       quick: given.quick,
       ...given.sizes,
       outcomes: outcomes(),

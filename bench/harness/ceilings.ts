@@ -36,6 +36,7 @@ export function ceilingsOf(results: readonly Measurement[]): Measurement[] {
         { kts: perSecond(Math.min(cores / CORES_PER_BROKER / loop, cores / process)), rival: perSecond(cores / kafka) },
       ]),
     );
-    return [{ machine, figures }];
+    const version = find(`${own}-cpu`)?.version;
+    return [{ machine, version, figures }];
   });
 }

@@ -20,6 +20,14 @@ export function renderPage(text: string, results: readonly Measurement[], tables
   });
 }
 
+/** Empty if no measurement has a version. */
+function versionsText(measurements: readonly Measurement[]): string {
+  const versions = new Set(measurements.map(({ version }) => version));
+  const names = [...versions].filter((version) => version !== undefined).sort();
+  if (names.length === 0) return '';
+  return `, with kts ${[...names, ...(versions.has(undefined) ? ['an earlier version'] : [])].join(' and ')}`;
+}
+
 function renderTable(name: string, [head = '', ...rows]: readonly string[], results: readonly Measurement[]): string {
   const used = new Set<Measurement>();
   const renderCell = (cell: string) => {
@@ -42,7 +50,7 @@ function renderTable(name: string, [head = '', ...rows]: readonly string[], resu
   const sources = [...used].flatMap(({ command, note }) => [command && `\`${command}\`.`, note].filter(Boolean));
   // The README links to the page that has the commands.
   const caption = [
-    `${name === 'ceilings' ? 'Calculated from CPU times measured' : 'Measured'} on ${[...machines].join()}.`,
+    `${name === 'ceilings' ? 'Calculated from CPU times measured' : 'Measured'} on ${[...machines].join()}${versionsText([...used])}.`,
     ...(name === 'headline' ? [] : sources),
   ];
   return [...caption, '', head, head.replace(/[^|]+/g, '---'), ...body].join('\n');

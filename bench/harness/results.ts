@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import process from 'node:process';
+import { KTS_VERSION } from '../../src/base/versions.ts';
 import { median, type Outcome } from './rows.ts';
 
 /** Values by row and column, such as `start` and `kts`. */
@@ -12,6 +13,8 @@ export type Figures = Readonly<Record<string, Readonly<Record<string, number>>>>
 
 export interface Measurement {
   readonly machine: string;
+  /** The version of kts. Absent if it was not recorded. */
+  readonly version?: string;
   /** Absent if the figures were not measured with a benchmark. */
   readonly command?: string;
   /** A remark on this run, added by hand and printed with its tables. */
@@ -60,8 +63,11 @@ export function recordFigures(file: string, program: string, figures: Figures, a
   ) as Figures;
   const machine = thisMachine();
   // A benchmark may record after each load. Its figures share one entry.
-  const previous = earlier.find((one) => one.machine === machine && one.command === command && one.note === undefined);
-  const latest = { machine, command, figures: { ...previous?.figures, ...rounded } };
+  const previous = earlier.find(
+    (one) =>
+      one.machine === machine && one.version === KTS_VERSION && one.command === command && one.note === undefined,
+  );
+  const latest = { machine, version: KTS_VERSION, command, figures: { ...previous?.figures, ...rounded } };
   const all = [...earlier.filter((one) => one !== previous), latest];
   const kept = all.filter((measurement) => Object.keys(measurement.figures).length > 0);
   fs.writeFileSync(file, `${JSON.stringify(kept, null, 2)}\n`);

@@ -15,6 +15,7 @@ import {
 } from '../../bench/harness/results.ts';
 import { judge, type Runs } from '../../bench/harness/rows.ts';
 import { TABLES } from '../../bench/harness/tables.ts';
+import { KTS_VERSION } from '../../src/base/versions.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const read = (page: string) => fs.readFileSync(path.join(ROOT, page), 'utf8');
@@ -43,6 +44,18 @@ it('states the machine and the command, and marks what was not measured', () => 
   expect(renderPage(block('old'), [], TABLE)).toBe(block('Not measured yet.'));
 });
 
+it.each([
+  ['0.7.0', 'kts 0.7.0'],
+  ['0.6.0', 'kts 0.6.0 and 0.7.0'],
+  [undefined, 'kts 0.7.0 and an earlier version'],
+])('states the versions of a table whose second row is from %s', (version, text) => {
+  const results: Measurement[] = [
+    { machine: 'M', version: '0.7.0', figures: { a: { kts: 1 } } },
+    { machine: 'M', version, figures: { b: { kts: 1 } } },
+  ];
+  expect(renderPage(block(''), results, TABLE)).toContain(`Measured on M, with ${text}.\n`);
+});
+
 it('rejects a table whose rows come from two machines', () => {
   const results: Measurement[] = [
     { machine: 'M', figures: { a: { kts: 1 } } },
@@ -65,9 +78,10 @@ it('replaces whole rows when recording, and keeps the rows that failed or did no
   record(['--only', 'a'], { a: { kts: [5], kafka: [6] } });
   record([`--record=${file}`, '--engine', 'kts'], { a: { kts: [1234.5] }, b: { kafka: [4] } });
   record(['--engine', 'kts', '--json', file], { c: { kts: [7] } });
+  const origin = { machine: thisMachine(), version: KTS_VERSION };
   expect(readResults(file)).toEqual([
-    { machine: thisMachine(), command: 'npm run bench', figures: { b: { kts: 1, rival: 3, ratio: 0.333 } } },
-    { machine: thisMachine(), command: 'npm run bench -- --engine kts', figures: { a: { kts: 1230 }, c: { kts: 7 } } },
+    { ...origin, command: 'npm run bench', figures: { b: { kts: 1, rival: 3, ratio: 0.333 } } },
+    { ...origin, command: 'npm run bench -- --engine kts', figures: { a: { kts: 1230 }, c: { kts: 7 } } },
   ]);
 });
 
