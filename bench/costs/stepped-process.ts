@@ -14,7 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const NODE_OPTIONS = [
   '--expose-internals',
   '--no-warnings',
-  `--require=${path.join(import.meta.dirname, 'probe.cjs')}`,
+  '--require=./probe.cjs',
   // Optimized code allocates less, and is installed at a time that depends on another thread.
   '--no-turbofan',
   '--no-maglev',
@@ -70,6 +70,8 @@ export class SteppedProcess {
   constructor(place: Place, args: readonly string[]) {
     const { root, home } = place;
     fs.mkdirSync(home, { recursive: true });
+    // Node caches the directories that it has resolved, so even the probe's path changes the count of system calls.
+    fs.copyFileSync(path.join(import.meta.dirname, 'probe.cjs'), path.join(home, 'probe.cjs'));
     const random = hash('shake128', path.basename(home), { outputEncoding: 'buffer', outputLength: RANDOM_BYTES });
     fs.writeFileSync(path.join(home, 'random'), random);
     this.#outputFile = path.join(home, 'output.txt');
