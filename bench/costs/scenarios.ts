@@ -151,6 +151,7 @@ export function obstacleToCounting(): string | null {
   if (process.platform !== 'linux' || process.arch !== 'x64') return 'they are recorded for Linux on x86-64';
   const pinned = manifest.devDependencies.node;
   if (process.versions.node !== pinned) return `they need the pinned Node.js ${pinned}, not ${process.versions.node}`;
+  if (!fs.existsSync('/usr/bin/ldd')) return 'the native packages load more slowly without /usr/bin/ldd';
   return nativeCrc() ? null : 'the optional package @node-rs/crc32 is not installed';
 }
 

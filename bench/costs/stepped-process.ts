@@ -15,6 +15,8 @@ const NODE_OPTIONS = [
   '--expose-internals',
   '--no-warnings',
   '--require=./probe.cjs',
+  // Resolving the link to node_modules would take a system call for each directory above the checkout.
+  '--preserve-symlinks',
   // Optimized code allocates less, and is installed at a time that depends on another thread.
   '--no-turbofan',
   '--no-maglev',
@@ -70,7 +72,7 @@ export class SteppedProcess {
   constructor(place: Place, args: readonly string[]) {
     const { root, home } = place;
     fs.mkdirSync(home, { recursive: true });
-    // Node caches the directories that it has resolved, so even the probe's path changes the count of system calls.
+    // The copy keeps the checkout's path out of the process.
     fs.copyFileSync(path.join(import.meta.dirname, 'probe.cjs'), path.join(home, 'probe.cjs'));
     const random = hash('shake128', path.basename(home), { outputEncoding: 'buffer', outputLength: RANDOM_BYTES });
     fs.writeFileSync(path.join(home, 'random'), random);
