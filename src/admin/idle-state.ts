@@ -23,6 +23,8 @@ import { causeOfError, type Gap } from './completeness/gap.ts';
 const DELETE_IDLE_STATE = api(deleteIdleStateRequest, deleteIdleStateResponse);
 const SUBJECTS = { groups: 'groups', transactionalIds: 'transactions' } as const;
 const SAMPLE_SIZE = 10;
+/** A broker reads all its ids for one request, which takes a few seconds for each million. */
+const SCAN_TIMEOUT_MS = 600_000;
 
 export interface IdleSelection {
   readonly kind: IdleKind;
@@ -47,7 +49,8 @@ export interface IdlePreview extends IdleIds, Pick<DeleteIdleStateResponse, 'den
 async function send(cluster: ClusterClient, selection: IdleSelection, options: CallOptions, cutoffMs?: number) {
   const kind = IDLE_KINDS.indexOf(selection.kind);
   const request = { ...selection, kind, cutoffMs: cutoffMs ?? -1, validateOnly: cutoffMs === undefined };
-  const response = await cluster.call(DELETE_IDLE_STATE, request, options);
+  const scanning = { purpose: 'scan', timeoutMs: SCAN_TIMEOUT_MS, deadline: cluster.deadline(SCAN_TIMEOUT_MS) };
+  const response = await cluster.call(DELETE_IDLE_STATE, request, { ...options, ...scanning });
   throwOnError(response.errorCode);
   return response;
 }
@@ -109,7 +112,7 @@ export async function deleteIdle(cluster: ClusterClient, { selection, cutoffsMs 
   const { gaps } = await askCoordinators(cluster, selection.kind, async (options) => {
     const cutoffMs = cutoffsMs.get(options.node);
     for (let hasMore = cutoffMs !== undefined; hasMore;) {
-      const response = await send(cluster, selection, { ...options, deadline: cluster.deadline() }, cutoffMs);
+      const response = await send(cluster, selection, options, cutoffMs);
       responses.push(response);
       hasMore = response.hasMore;
     }

@@ -187,6 +187,13 @@ it.each([
   expect(await run(line)).toMatchObject({ exitCode: 4, stderr: expect.stringContaining(hint) });
 });
 
+it('waits for a broker that needs longer than the request timeout to read its ids', async () => {
+  await withFault({ api: 'DeleteIdleState', delayMs: 1500 });
+  await using client = connect({ ...open.clientSettings().kts, logger: null, requestTimeoutMs: 500 });
+  const preview = await previewIdle(client.admin.cluster, { kind: 'groups', names: [], patterns: ['*'], olderThanMs: 0 });
+  expect(preview?.gaps).toEqual([]);
+});
+
 describe('a list that is too long for a broker', () => {
   it('fails for transactions, and names cluster memory', async () => {
     await withFault({ api: 'ListTransactions', error: 'POLICY_VIOLATION' });

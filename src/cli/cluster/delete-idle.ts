@@ -57,7 +57,7 @@ function reportOmissions(command: Command<unknown>, preview: IdlePreview): void 
   if (deniedCount > 0) throw new KtsError(failure, { exitCode: EXIT.refused, hint: 'see kts acls --list' });
   const hint =
     selection.olderThanMs > 0
-      ? 'try a shorter --older-than, or omit it, with --dry-run'
+      ? 'to see whether younger ones match, pass --older-than 0 --dry-run'
       : `only * is special, and ${noun}s are hidden without the Describe permission; see kts cluster memory`;
   throw new KtsError(failure, { exitCode: EXIT.notFound, hint });
 }

@@ -8,6 +8,7 @@ import { sizeText } from '../../base/size-text.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { withProgress } from '../../cli/progress.ts';
 import { tablesText } from '../../cli/show/print.ts';
 import { type Column, Formatted, type Sheet } from '../../cli/show/shown.ts';
 import { IDLE_KINDS } from '../../protocol/extensions/delete-idle-state.ts';
@@ -85,10 +86,11 @@ function ownerSheet(brokers: readonly BrokerMemory[]): Sheet {
 export async function clusterMemory(context: CommandContext, options: ParsedOptions): Promise<ClusterResult> {
   const cluster = await connectAdmin(context, options, '');
   try {
-    const [{ found: brokers, gaps }, ...results] = await Promise.all([
+    const reading = Promise.all([
       brokerMemory(cluster),
       ...IDLE_KINDS.map((kind) => previewIdle(cluster, { kind, names: [], patterns: ['*'], olderThanMs: 0 })),
     ]);
+    const [{ found: brokers, gaps }, ...results] = await withProgress(context, () => 'counting idle state', reading);
     const [gap] = gaps;
     if (gap !== undefined && brokers.length === 0) {
       const hint = "read Apache Kafka's heap through JMX, and list its state with kts groups and kts transactions";
