@@ -81,15 +81,20 @@ async function prepare(broker: Broker, { create }: StateLoad): Promise<void> {
   connection.close();
 }
 
-/** Each connection continues until its first failure. */
+/** Continues until nothing has been created for a while, because Kafka also rejects requests while it fetches producer ids. */
 async function fill(broker: Broker, { create }: StateLoad): Promise<{ count: number; megabytes: number }> {
   let next = 1000;
   let count = 0;
   let megabytes = 0;
+  let createdMs = performance.now();
   const run = async (): Promise<void> => {
     const connection = await WireConnection.connect(broker.port);
-    for (let created = 1; created > 0; count += created) {
-      created = await within(STALL_MS, 'a request', create(connection, next++)).catch(() => 0);
+    while (performance.now() - createdMs < STALL_MS) {
+      const created = await within(STALL_MS, 'a request', create(connection, next++)).catch(() => null);
+      if (created === null) break;
+      count += created;
+      if (created > 0) createdMs = performance.now();
+      else await sleep(100);
     }
     connection.close();
   };

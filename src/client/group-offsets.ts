@@ -3,6 +3,7 @@
 import { chunksOf } from '../base/lists.ts';
 import { api } from '../network/api.ts';
 import { ErrorCode, isCoordinatorGone } from '../protocol/error-codes.ts';
+import { mayHaveMembers } from '../protocol/group-state.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import {
   describeShareGroupOffsetsRequest,
@@ -23,7 +24,6 @@ import { streamsAssignments } from './admin/streams-groups.ts';
 import type { CallOptions, ClusterClient } from './cluster/cluster-client.ts';
 import { Coordinators } from './cluster/coordinator.ts';
 import { toKafkaError } from './error-text.ts';
-import { mayHaveMembers } from './group-state.ts';
 import { partitionKey, type TopicPartition } from './offsets.ts';
 import { isUnreachable } from './unreachable-error.ts';
 

@@ -2,7 +2,7 @@
 import { listFromCoordinators } from '../../admin/completeness/coordinator-listing.ts';
 import { type ListedGroup, listGroups } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { mayHaveMembers } from '../../client/group-state.ts';
+import { mayHaveMembers } from '../../protocol/group-state.ts';
 
 export function listGroupStates(cluster: ClusterClient): ReturnType<typeof listFromCoordinators<ListedGroup>> {
   return listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, { states: [] }, silence));

@@ -3,7 +3,7 @@
  * of committed offsets, and production the advance of high watermarks. An interval in which an offset may have been
  * reset, a leader has moved or a sample is missing makes the affected rates lower bounds or unknown.
  */
-import { mayHaveMembers } from '../../client/group-state.ts';
+import { mayHaveMembers } from '../../protocol/group-state.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { exact, gapsOf, type Measured, sumOf, unknown } from '../completeness/measured.ts';
 import type { GroupDelay, PartitionDelay } from '../groups/group-delays.ts';

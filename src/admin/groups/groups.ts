@@ -14,9 +14,9 @@ import {
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Coordinators } from '../../client/cluster/coordinator.ts';
 import { toKafkaError } from '../../client/error-text.ts';
-import { mayHaveMembers } from '../../client/group-state.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { mayHaveMembers } from '../../protocol/group-state.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type ListingOptions, listFromCoordinators } from '../completeness/coordinator-listing.ts';
 import { type Gap, isDeleted, type Listing, numberOf } from '../completeness/gap.ts';

@@ -7,7 +7,7 @@ import { namesOf, namesText } from '../../admin/warnings/warning.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { mapTogether } from '../../base/map-concurrently.ts';
 import { printable } from '../../base/printable.ts';
-import { mayHaveMembers } from '../../client/group-state.ts';
+import { mayHaveMembers } from '../../protocol/group-state.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { CommandContext } from '../command.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';

@@ -5,6 +5,7 @@ import { tryOr } from '../../base/try-or.ts';
 import { api } from '../../network/api.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { STATES_WITH_MEMBERS } from '../../protocol/group-state.ts';
 import { type KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import {
   consumerGroupDescribeRequest,
@@ -19,7 +20,6 @@ import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { errorOrNull, throwOnError, toKafkaError } from '../error-text.ts';
-import { STATES_WITH_MEMBERS } from '../group-state.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { askAllBrokers, type Silence } from './all-brokers.ts';
 

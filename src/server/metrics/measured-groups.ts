@@ -1,8 +1,9 @@
 /** The groups that this broker coordinates, and the end offsets of the partitions that they read. */
-import { STATES_WITH_MEMBERS } from '../../client/group-state.ts';
+
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
 import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
+import { STATES_WITH_MEMBERS } from '../../protocol/group-state.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import type { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';

@@ -1,7 +1,7 @@
 /** Checks the groups that nobody uses now. How the last run ended distinguishes a dead consumer from a finished job. */
 import { exactValue, lowerBound } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
-import { mayHaveMembers } from '../../../client/group-state.ts';
+import { mayHaveMembers } from '../../../protocol/group-state.ts';
 import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import { findHistories } from './find-histories.ts';

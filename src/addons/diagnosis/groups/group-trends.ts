@@ -6,8 +6,8 @@ import { type GroupDelay, type PartitionDelay, partitionsInUse } from '../../../
 import { isRebalancing } from '../../../admin/groups/partition-lag.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import { mayHaveMembers } from '../../../client/group-state.ts';
 import type { TopicPartition } from '../../../client/offsets.ts';
+import { mayHaveMembers } from '../../../protocol/group-state.ts';
 import { type Leap, leapTrends, type Move } from './leaps.ts';
 import { type Pace, paceTrends, type Reading } from './pace-trends.ts';
 import { NEVER, type PositionTrend, positionTrend, type Sighting, type Step } from './position-trends.ts';

@@ -4,7 +4,7 @@
  */
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { isRebalancing } from '../../../admin/groups/partition-lag.ts';
-import { mayHaveMembers } from '../../../client/group-state.ts';
+import { mayHaveMembers } from '../../../protocol/group-state.ts';
 import { NEVER } from './position-trends.ts';
 
 /** Rebalances are counted over this many grace periods. */

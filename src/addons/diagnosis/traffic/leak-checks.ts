@@ -3,7 +3,7 @@ import { numberOf } from '../../../admin/completeness/gap.ts';
 import { MAX_PLACES } from '../../../admin/completeness/gap-summary.ts';
 import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import { partitionFor } from '../../../base/java/partition-for.ts';
-import { mayHaveMembers } from '../../../client/group-state.ts';
+import { mayHaveMembers } from '../../../protocol/group-state.ts';
 import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import { isToolGroup } from '../groups/positions.ts';

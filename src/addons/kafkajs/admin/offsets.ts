@@ -4,9 +4,9 @@ import { commitOffsets, OFFSET_FETCH } from '../../../client/admin/committed-off
 import { deleteRecords } from '../../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
-import { mayHaveMembers } from '../../../client/group-state.ts';
 import { OffsetSpec, partitionKey, requireOffsets } from '../../../client/offsets.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { mayHaveMembers } from '../../../protocol/group-state.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Connection } from '../connection/connection.ts';
 import {
