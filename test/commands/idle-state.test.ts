@@ -190,7 +190,12 @@ it.each([
 it('waits for a broker that needs longer than the request timeout to read its ids', async () => {
   await withFault({ api: 'DeleteIdleState', delayMs: 1500 });
   await using client = connect({ ...open.clientSettings().kts, logger: null, requestTimeoutMs: 500 });
-  const preview = await previewIdle(client.admin.cluster, { kind: 'groups', names: [], patterns: ['*'], olderThanMs: 0 });
+  const preview = await previewIdle(client.admin.cluster, {
+    kind: 'groups',
+    names: [],
+    patterns: ['*'],
+    olderThanMs: 0,
+  });
   expect(preview?.gaps).toEqual([]);
 });
 
