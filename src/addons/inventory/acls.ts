@@ -4,7 +4,7 @@ import { aclSubject, type Change } from '../../admin/apply/plan.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { type Acl, describeAcls } from '../../client/admin/acls.ts';
-import { configValues, ResourceType } from '../../client/admin/configs.ts';
+import { brokerConfigValues } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
@@ -63,7 +63,7 @@ export function wantedAcls(acls: readonly Acl[], target: Pick<Target, 'topics' |
 /** Brokers report the key without its value if it is set. */
 async function mayBeOpenByDefault(cluster: ClusterClient): Promise<boolean> {
   const id = cluster.metadata.brokers[0]?.id ?? 0;
-  const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], [OPEN_BY_DEFAULT]);
+  const values = await brokerConfigValues(cluster, id, [OPEN_BY_DEFAULT]);
   return !(values instanceof Map) || (values.has(OPEN_BY_DEFAULT) && values.get(OPEN_BY_DEFAULT) !== 'false');
 }
 

@@ -1,5 +1,5 @@
 /** Reads what holds the memory that each broker has for producers, groups and transactional ids. */
-import { configValues, ResourceType } from '../../client/admin/configs.ts';
+import { brokerConfigValues } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { type ClientPressure, PRESSURE_KEY, parseStatus } from '../../config/status-keys.ts';
 import { causeOfError, type Gap, type Listing } from '../completeness/gap.ts';
@@ -10,7 +10,7 @@ export interface BrokerMemory extends Pick<ClientPressure, 'memory' | 'owners'> 
 
 async function askBroker(cluster: ClusterClient, broker: number): Promise<BrokerMemory | Gap> {
   try {
-    const [configs] = await configValues(cluster, broker, ResourceType.broker, [String(broker)], [PRESSURE_KEY]);
+    const configs = await brokerConfigValues(cluster, broker, [PRESSURE_KEY]);
     if (!(configs instanceof Map)) throw configs;
     const status = parseStatus<ClientPressure>(configs, PRESSURE_KEY);
     if (status === undefined) return { what: 'memory', broker, reason: 'not-recorded' };

@@ -1,7 +1,7 @@
 /** Says which applications use a cluster, and which of them write to a topic. Only kts brokers record this. */
 import { compareNames } from '../../base/sorted.ts';
 import { describeCluster } from '../../client/admin/cluster.ts';
-import { configValues, ResourceType } from '../../client/admin/configs.ts';
+import { brokerConfigValues } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import {
   type BrokerClients,
@@ -55,7 +55,7 @@ async function askBroker(
 ): Promise<(topic: Topic) => Report> {
   const place = { what: 'clients', broker } as const;
   try {
-    const [configs] = await configValues(cluster, broker, ResourceType.broker, [String(broker)], topics.map(keyOf));
+    const configs = await brokerConfigValues(cluster, broker, topics.map(keyOf));
     if (!(configs instanceof Map)) throw configs;
     return (topic) => {
       const status = parseStatus<BrokerClients | 'denied'>(configs, keyOf(topic));

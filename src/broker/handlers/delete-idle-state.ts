@@ -15,15 +15,13 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Decoded } from '../../protocol/schema.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
-import type { Authorization } from '../../security/authorizer/authorization.ts';
+import { type Authorization, UNLOGGED } from '../../security/authorizer/authorization.ts';
 
 /** Keeps a request well within a client's timeout. */
 const MAX_DELETIONS = 100_000;
 const SAMPLE_SIZE = 10;
 const REPORTED_SHAPES = 20;
 const TRACKED_SHAPES = 1000;
-/** A request may check millions of ids that the client has not named. */
-const QUIETLY = { logIfAllowed: false, logIfDenied: false };
 
 const PERMISSIONS = {
   groups: { type: ResourceType.GROUP, operation: Operation.DELETE },
@@ -62,7 +60,7 @@ async function handleDeleteIdleState(
   // As in ListGroups, Describe on the cluster reveals all groups.
   const seesAll =
     kind === 'groups' &&
-    authorization.authorize(context, Operation.DESCRIBE, ResourceType.CLUSTER, CLUSTER_NAME, QUIETLY);
+    authorization.authorize(context, Operation.DESCRIBE, ResourceType.CLUSTER, CLUSTER_NAME, UNLOGGED);
   const cutoffMs = request.cutoffMs < 0 ? clock.nowMs() - request.olderThanMs : request.cutoffMs;
   const names = new Set(request.names);
   const patterns = request.patterns.map((pattern) => ({ pattern, matches: patternMatcher(pattern) }));
@@ -77,12 +75,13 @@ async function handleDeleteIdleState(
     if (shapes.size > 2 * TRACKED_SHAPES) shapes = new Map(commonest(shapes, TRACKED_SHAPES));
   };
   const isDone = (): boolean => !request.validateOnly && count >= MAX_DELETIONS;
-  const logging = { ...QUIETLY, logIfAllowed: !request.validateOnly };
+  // A request may check millions of ids that the client has not named, so only a deletion is logged.
+  const logging = { ...UNLOGGED, logIfAllowed: !request.validateOnly };
   const isSelected: IdleFilter = (id, idleSinceMs) => {
     if (idleSinceMs >= cutoffMs || isDone()) return false;
     const matching = patterns.filter(({ matches }) => matches(id));
     if (matching.length === 0 && !names.has(id)) return false;
-    if (!seesAll && !authorization.authorize(context, Operation.DESCRIBE, type, id, QUIETLY)) return false;
+    if (!seesAll && !authorization.authorize(context, Operation.DESCRIBE, type, id, UNLOGGED)) return false;
     unmatched.delete(id);
     for (const { pattern } of matching) unmatched.delete(pattern);
     if (request.validateOnly) countShape(clientIdPattern(id));

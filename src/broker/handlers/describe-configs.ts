@@ -36,13 +36,13 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { DescribeConfigsRequest } from '../../protocol/messages/describe-configs.ts';
 import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
+import { UNLOGGED } from '../../security/authorizer/authorization.ts';
 import { describeConfigsRow as sharedRow } from '../../shared-handlers/describe-configs.ts';
 import { brokerClients, clientPressure } from '../clients/client-status.ts';
 import type { BrokerServices } from '../services.ts';
 
 const UNKNOWN_SOURCE = 0;
 const STRING_TYPE = 2;
-const UNLOGGED = { logIfAllowed: false, logIfDenied: false };
 /** How long a response waits for the sizes of stray logs. The measurement continues for the next request. */
 const STRAY_WAIT_MS = 2000;
 

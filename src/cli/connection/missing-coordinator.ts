@@ -1,5 +1,5 @@
 /** Finds out whether a cluster is too small to ever have a coordinator, in which case waiting for one is pointless. */
-import { configValues, ResourceType } from '../../client/admin/configs.ts';
+import { brokerConfigValues } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { COORDINATOR_KINDS, type CoordinatorKind, CoordinatorNotFoundError } from '../../client/cluster/coordinator.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -13,7 +13,7 @@ export async function tooFewBrokersError(
   const { brokers, topics } = await cluster.refresh([topic]);
   const node = brokers[0]?.nodeId;
   if (node === undefined || topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined;
-  const [values] = await configValues(cluster, node, ResourceType.broker, [String(node)], [replicationKey]);
+  const values = await brokerConfigValues(cluster, node, [replicationKey]);
   const replicas = values instanceof Map ? Number(values.get(replicationKey) ?? 0) : 0;
   if (replicas <= brokers.length) return undefined;
   const error = new CoordinatorNotFoundError(

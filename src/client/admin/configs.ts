@@ -87,6 +87,16 @@ export async function describeConfigs(
   return results.flat();
 }
 
+/** Asks a node for some of its own keys. */
+export async function brokerConfigValues(
+  cluster: ClusterClient,
+  node: number,
+  keys: readonly string[],
+): Promise<Map<string, string | null> | Error> {
+  const [values] = await configValues(cluster, node, ResourceType.broker, [String(node)], keys);
+  return values as Map<string, string | null> | Error;
+}
+
 /** Asks one node for some keys of many resources. The results are in the order of `names`, each with its own error. */
 export async function configValues(
   cluster: ClusterClient,

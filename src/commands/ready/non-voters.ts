@@ -2,7 +2,7 @@
 import { hasControllerRole, ROLES_KEY, runningObservers } from '../../admin/cluster/observers.ts';
 import type { NonVoter } from '../../base/non-voter.ts';
 import { describeCluster, describeQuorum } from '../../client/admin/cluster.ts';
-import { configValues, ResourceType } from '../../client/admin/configs.ts';
+import { brokerConfigValues } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../protocol/kafka-error.ts';
@@ -25,7 +25,7 @@ export async function findNonVoters(cluster: ClusterClient, nodeId: number): Pro
 
 async function isController(cluster: ClusterClient, observerId: number, nodeId: number): Promise<boolean> {
   if (observerId === nodeId) {
-    const [configs] = await configValues(cluster, nodeId, ResourceType.broker, [String(nodeId)], [ROLES_KEY]);
+    const configs = await brokerConfigValues(cluster, nodeId, [ROLES_KEY]);
     return configs instanceof Map && hasControllerRole(configs);
   }
   if (cluster.metadata.broker(observerId) !== undefined) return false;

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { tryOr } from '../../base/try-or.ts';
 import { descriptorOf } from './kernel/sendfile.ts';
 import { discardOnClose, socketMemory } from './kernel/socket-options.ts';
 
@@ -12,11 +13,8 @@ const MIN_HELD_BYTES = 32 * 1024;
 
 /** The part of the resident set that the kernel can drop instead of killing the process. Most of it is Node's own code. */
 export function reclaimableBytes(): number {
-  try {
-    return 1024 * Number(/^RssFile:\s*(\d+)/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1] ?? 0);
-  } catch {
-    return 0;
-  }
+  const status = tryOr(() => readFileSync('/proc/self/status', 'latin1'), '');
+  return 1024 * Number(/^RssFile:\s*(\d+)/m.exec(status)?.[1] ?? 0);
 }
 
 /**

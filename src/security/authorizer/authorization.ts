@@ -72,7 +72,8 @@ function bitsOf(operations: readonly number[]): number {
 }
 
 const SUPPORTED_BITS = SUPPORTED_OPERATIONS.map(bitsOf);
-const UNLOGGED: ActionOptions = { logIfAllowed: false, logIfDenied: false };
+/** For a check that is not the client's own request for the resource. */
+export const UNLOGGED: ActionOptions = { logIfAllowed: false, logIfDenied: false };
 
 export class Authorization {
   /** Null if every client may do everything. */

@@ -2,12 +2,11 @@
 import type { ServerConnection } from '../../network/server/server-connection.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
-import type { Authorization } from '../../security/authorizer/authorization.ts';
+import { type Authorization, UNLOGGED } from '../../security/authorizer/authorization.ts';
 
 /** The client ids that the nodes of kts and of Apache Kafka use, each of which contains the node's id. */
 const NODE_CLIENT_ID =
   /^(?:(\d+)|broker-(\d+)-(?:fetcher-\d+|txn-marker-sender)|(?:(?:raft|AddPartitionsManager|Persister)-client|metrics)-(\d+))$/;
-const UNLOGGED = { logIfAllowed: false, logIfDenied: false };
 
 export type Peer = Pick<ServerConnection, 'clientId' | 'principal' | 'clientAddress'>;
 

@@ -1,7 +1,7 @@
 /** Reads a broker's status keys, and the configs that the checks need, in one request. */
 import { ROLES_KEY } from '../../../admin/cluster/observers.ts';
 import { FOLLOWER_RATE, LEADER_RATE } from '../../../admin/reassignment/throttles.ts';
-import { configValues, ResourceType } from '../../../client/admin/configs.ts';
+import { brokerConfigValues } from '../../../client/admin/configs.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import {
   CERTIFICATES_KEY,
@@ -75,8 +75,8 @@ function retentionMs(configs: ReadonlyMap<string, string | null>): number {
 export async function brokerStatus(cluster: ClusterClient, id: number): Promise<BrokerStatus | Error> {
   const { clock } = cluster.runtime;
   const sentMs = clock.nowMs();
-  const [configs] = await configValues(cluster, id, ResourceType.broker, [String(id)], KEYS);
-  if (!(configs instanceof Map)) return configs as Error;
+  const configs = await brokerConfigValues(cluster, id, KEYS);
+  if (!(configs instanceof Map)) return configs;
   const status = <Status>(key: string) => parseStatus<Status>(configs, key);
   const timeMs: number | undefined = status(TIME_KEY);
   return {

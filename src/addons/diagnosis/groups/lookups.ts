@@ -2,7 +2,7 @@
 import { optional } from '../../../admin/cluster/snapshot.ts';
 import { BRIEF_WAITS, type FoundOffsets, lookUpOffsets } from '../../../admin/completeness/offset-lookup.ts';
 import { findHangingTransactions, listAllTransactions } from '../../../admin/transactions.ts';
-import { configValues, ResourceType } from '../../../client/admin/configs.ts';
+import { brokerConfigValues } from '../../../client/admin/configs.ts';
 import { type ClientQuotas, describeClientQuotas, QUOTA_ENTITIES } from '../../../client/admin/quotas.ts';
 import { describeProducers, describeTransaction, type ProducerState } from '../../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -113,7 +113,7 @@ export function groupLookups(cluster: ClusterClient): GroupLookups {
       return names.map((name) => missing.includes(codes.get(name)));
     },
     offsetsRetentionMs: each(async (id: number) => {
-      const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], [OFFSETS_RETENTION_KEY]);
+      const values = await brokerConfigValues(cluster, id, [OFFSETS_RETENTION_KEY]);
       return values instanceof Map ? 60_000 * Number(values.get(OFFSETS_RETENTION_KEY)) || undefined : values;
     }),
   };

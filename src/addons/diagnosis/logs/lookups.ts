@@ -4,7 +4,7 @@ import { isDeletedTopic } from '../../../admin/reassignment/throttles.ts';
 import { chunksOf } from '../../../base/lists.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import { configValues, ResourceType } from '../../../client/admin/configs.ts';
+import { brokerConfigValues, configValues, ResourceType } from '../../../client/admin/configs.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { CLEANER_KEY, type CleanerStatus } from '../../../config/status-keys.ts';
 import { POLICY_KEYS, policyOf, type TopicPolicy } from '../cluster/topic-policies.ts';
@@ -162,7 +162,7 @@ export function logLookups(cluster: ClusterClient): LogLookups {
       return (await mapConcurrently(chunksOf(topics, TOPICS_PER_REQUEST), lookUp, REQUESTS_IN_FLIGHT)).flat();
     }),
     housekeeping: each(async (id: number) => {
-      const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], BROKER_KEYS);
+      const values = await brokerConfigValues(cluster, id, BROKER_KEYS);
       return values instanceof Map ? housekeepingOf(values) : values;
     }),
     records: seldom(100, (queries) => findRecords(cluster, queries)),
