@@ -28,7 +28,7 @@ export function clientPressure(watch: ClientWatch, showsClients: boolean): Clien
   const anonymous = { memory: watch.memoryUses(), waiting: watch.waitingWriters() };
   if (!showsClients) return anonymous;
   const { stalls, heaviestWriter } = watch.suspects();
-  const owners = watch.pool.describe().owners.slice(0, MAX_OWNERS);
+  const owners = watch.pool.owners().slice(0, MAX_OWNERS);
   return { ...anonymous, heaviestWriter, stalls: stalls.slice(0, MAX_CULPRITS), leaks: leaks(watch), owners };
 }
 

@@ -81,17 +81,19 @@ export class StatePool {
     return Math.max(0, ofBytes - this.#usedBytes);
   }
 
-  /** Returns the current figures. The owner that holds the most comes first. */
-  describe(): { limitBytes: number; kinds: Readonly<Record<StateKind, StateSize>>; owners: StateOwner[] } {
+  describe(): { limitBytes: number; kinds: Readonly<Record<StateKind, StateSize>> } {
     this.#measureIfDue();
-    const owners = Array.from(this.#owners, (owner) => {
+    return { limitBytes: this.#limitBytes, kinds: this.#kinds };
+  }
+
+  /** The owner that holds the most comes first. */
+  owners(): StateOwner[] {
+    this.#measureIfDue();
+    const names = new Set(Object.values(this.#kinds).flatMap(({ owners }) => [...owners]));
+    const owners = Array.from(names, (owner) => {
       return { owner, heldBytes: Math.round(this.#heldBytes(owner)), isDelayed: !this.#hasRoomFor(owner) };
     });
-    return {
-      limitBytes: this.#limitBytes,
-      kinds: this.#kinds,
-      owners: owners.sort((a, b) => b.heldBytes - a.heldBytes),
-    };
+    return owners.sort((a, b) => b.heldBytes - a.heldBytes);
   }
 
   /**
@@ -119,10 +121,6 @@ export class StatePool {
 
   get #isNearlyFull(): boolean {
     return this.#usedBytes > (1 - RESERVED_PART) * this.#limitBytes;
-  }
-
-  get #owners(): Set<string> {
-    return new Set(Object.values(this.#kinds).flatMap(({ owners }) => [...owners]));
   }
 
   #heldBytes(owner: string): number {

@@ -13,14 +13,15 @@ import { endKey, type RemoteEndOffsets } from './remote-end-offsets.ts';
 /** Measuring a group costs about as much as listing this many. */
 const COST_FACTOR = 10;
 
-const hasTooMany = ({ groups, services }: BrokerParts): boolean =>
-  COST_FACTOR * groups.size.count > services.memory.listedEntries;
+type Listing = Pick<MeasuredGroups, 'listed' | 'unlistedCount'>;
 
 /** Leaves out the empty groups if there are too many. */
-async function listMeasured(parts: BrokerParts): Promise<ListedGroup[]> {
-  const { groups, services } = parts;
-  const states = new Set(hasTooMany(parts) ? STATES_WITH_MEMBERS : []);
-  return runInSlices(services.runtime, groups.listGroups({ states, types: new Set() }));
+async function listMeasured({ groups, services }: BrokerParts): Promise<Listing> {
+  const { count } = groups.size;
+  const hasTooMany = COST_FACTOR * count > services.memory.listedEntries;
+  const states = new Set(hasTooMany ? STATES_WITH_MEMBERS : []);
+  const listed = await runInSlices(services.runtime, groups.listGroups({ states, types: new Set() }));
+  return { listed, unlistedCount: hasTooMany ? count - listed.length : 0 };
 }
 
 export class MeasuredGroups {
@@ -31,10 +32,10 @@ export class MeasuredGroups {
   readonly #replicas: BrokerParts['services']['replicas'];
   readonly #remoteEnds: ReadonlyMap<string, number>;
 
-  private constructor(parts: BrokerParts, listed: readonly ListedGroup[], remoteEnds: ReadonlyMap<string, number>) {
+  private constructor(parts: BrokerParts, { listed, unlistedCount }: Listing, remoteEnds: ReadonlyMap<string, number>) {
     this.coordinator = parts.groups;
     this.listed = listed;
-    this.unlistedCount = hasTooMany(parts) ? parts.groups.size.count - listed.length : 0;
+    this.unlistedCount = unlistedCount;
     this.#replicas = parts.services.replicas;
     this.#remoteEnds = remoteEnds;
   }
@@ -46,14 +47,14 @@ export class MeasuredGroups {
     slicer: TimeSlicer,
   ): Promise<MeasuredGroups | null> {
     try {
-      const listed = await listMeasured(parts);
+      const listing = await listMeasured(parts);
       const topics = new Set<string>();
-      for (const { groupId } of listed) {
+      for (const { groupId } of listing.listed) {
         for (const { name } of await parts.groups.fetchOffsets(groupId, null, false)) topics.add(name);
         if (slicer.shouldYield) await slicer.next();
       }
       const { endpointOf, services } = parts;
-      return new MeasuredGroups(parts, listed, await remoteEnds.find({ topics, image: services.image(), endpointOf }));
+      return new MeasuredGroups(parts, listing, await remoteEnds.find({ topics, image: services.image(), endpointOf }));
     } catch (error) {
       if (error instanceof KafkaError) return null;
       throw error;

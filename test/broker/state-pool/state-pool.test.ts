@@ -64,14 +64,14 @@ it('keeps the last tenth from the owner that holds most, and from nobody with a 
   expect(leak(() => create('job-1'))).toBe(0.9 * CAPACITY + 1);
   expect([create('job-2'), create('rdkafka'), create('job-1', 'producers')]).toEqual([true, true, false]);
   expect(logger.matching(/of client id "job-1" must wait.*or provide/)).toHaveLength(1);
-  expect(pool.describe().owners).toMatchObject([{ isDelayed: true }, { isDelayed: false }]);
+  expect(pool.owners()).toMatchObject([{ isDelayed: true }, { isDelayed: false }]);
 });
 
 it.each(['rdkafka', 'sarama', 'producer-1', 'kafkajs', ''])(
   'blames nobody for the default client id %j',
   (clientId) => {
     expect(leak(() => create(clientId))).toSatisfy(fillsPool);
-    expect(pool.describe().owners).toEqual([]);
+    expect(pool.owners()).toEqual([]);
   },
 );
 
@@ -97,7 +97,7 @@ it.each([0.95 * CAPACITY, 3 * CAPACITY])(
     time.advance(1000);
     expect(logger.matching(new RegExp(`too small.* provide ${1.5 * count * ENTRY_BYTES}$`))).toHaveLength(1);
     expect(leak(() => create('job'))).toBeLessThan(CAPACITY / 20 + OVERDRAFT);
-    expect([create('billing', 'producers'), create('billing', 'groups')]).toEqual([true, true]);
+    expect(KINDS.map((kind) => create('billing', kind))).toEqual([true, true, true]);
     expect(leak(() => create('rdkafka'))).toBeLessThan(OVERDRAFT);
   },
 );
