@@ -136,6 +136,20 @@ it('reports a pool that is filling up, and names only an owner that holds much o
   expect(finding).toMatchObject({ owner: { owner: 'client id "reports"', heldBytes: 300 * 1024 } });
 });
 
+it('attributes missing replicas to the pool only while it makes clients wait', async () => {
+  const rejections = [
+    { api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 600, seconds: 60, firstAgoMs: 60_000, lastAgoMs: 0 },
+  ];
+  const causesAfter = async (kibibytes: number) => {
+    watch.pool.admit({ principal: ANONYMOUS, clientId: 'rdkafka' }, 'groups', { count: 1, bytes: kibibytes * 1024 });
+    const status = { ...STATUS, rejections, pressure: clientPressure(watch, true) };
+    const { findings } = await setUp({ brokerStatus: always(status) }).diagnoseAfter(7, {});
+    return [...new Set(findings.map(({ cause }) => cause))].sort();
+  };
+  expect(await causesAfter(800)).toEqual(['memory-near-limit', 'requests-rejected']);
+  expect(await causesAfter(300)).toEqual(['memory-near-limit']);
+});
+
 it('bounds the accounts, and forgets writers last', () => {
   const writer = open('shop');
   writer.wrote('orders', 1);

@@ -1,5 +1,5 @@
 /** Reports the clients that brokers keep rejecting or throttling, whatever the error. Only kts has this evidence. */
-import type { Rejection } from '../../../config/status-keys.ts';
+import type { ClientPressure, Rejection } from '../../../config/status-keys.ts';
 import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { Finding, Link, Severity } from '../finding.ts';
@@ -122,6 +122,12 @@ function isObsolete({ snapshot }: Examination, { api, error, topic: name }: Reje
   return api === 'Fetch' ? topic.remoteBytes !== undefined : api === 'Metadata' || api === 'CreateTopics';
 }
 
+/** Whether the broker's pool for client state has no room for somebody. */
+function makesClientsWait({ memory, owners = [] }: ClientPressure): boolean {
+  const pool = memory.find(({ use }) => use === 'state');
+  return pool?.isTight === true && (pool.usedBytes >= pool.limitBytes || owners.some(({ isDelayed }) => isDelayed));
+}
+
 function isDeniedReader({ api, error, lastAgoMs }: Rejection): boolean {
   return error === 'TOPIC_AUTHORIZATION_FAILED' && api === 'Metadata' && lastAgoMs <= METADATA_REFRESH_MS;
 }
@@ -180,9 +186,9 @@ export async function checkRejections(exam: Examination, statuses: Statuses, isO
     if (rejections === undefined) exam.skip('rejections', 'unsupported');
     else exam.ran('rejections');
     // The finding about the pool explains these errors, and the advice to restore replicas would mislead.
-    const isPoolTight = pressure?.memory.some(({ use, isTight }) => use === 'state' && isTight);
+    const isPoolFull = pressure !== undefined && makesClientsWait(pressure);
     return (rejections ?? [])
-      .filter(({ error }) => !(isPoolTight && POOL_FULL.test(error)))
+      .filter(({ error }) => !(isPoolFull && POOL_FULL.test(error)))
       .flatMap((rejection) => visiblePart(exam, rejection))
       .filter((rejection) => !isObsolete(exam, rejection) && !(isChanging && UNAVAILABLE.test(rejection.error)))
       .map((rejection): Series => ({ ...rejection, brokers: [broker] }));
