@@ -290,7 +290,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Pending requests on one connection | ${count(MAX_WAITING_REQUESTS)} | The node pauses reading from that connection. |
 | Size of the pending requests on one connection | ${size(MAX_WAITING_BYTES)}, or a quarter of the memory for pending requests | The node pauses reading from that connection. |
 | Connections waiting because of \`max.connections\` | ${count(CONNECTION_LIMITS_MAX_WAITING)} | Further connections are closed. |
-| Connections beyond the [memory budget's](operate/memory.md#who-waits), which wait or come from other nodes | ${count(MAX_EXTRA_CONNECTIONS)} | The connection that has waited the longest is closed. |
+| Connections beyond the [memory budget's](operate/memory.md#who-waits), which wait or come from other nodes | ${count(MAX_EXTRA_CONNECTIONS)} | The client that has waited the longest is disconnected. |
 | Connections waiting on one listener because of the creation rate | ${count(CONNECTION_RATES_MAX_WAITING)} | Further connections are closed. |
 | Bytes that a network thread reads ahead | ${size(MIN_READ_AHEAD_BYTES)} per connection. A busy connection can reach ${size(MAX_READ_AHEAD_BYTES)} by borrowing from an allowance of ${size(THREAD_ALLOWANCE_BYTES)} that the thread's connections share. | The connection is not read until the node has caught up. |
 | Concurrent TLS handshakes | ${count(MAX_IN_PROGRESS)} | Further handshakes wait. |
