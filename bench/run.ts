@@ -20,8 +20,13 @@ import { clientState } from './loads/client-state.ts';
 import { codec } from './loads/codec.ts';
 import { commands, short } from './loads/commands.ts';
 import { threadsCost, tlsCost } from './loads/cpu-by-route.ts';
-import { compressedProduceCost, fetchBesideCopyLoop, PLAINTEXT, produceCost } from './loads/cpu-per-gb.ts';
-import { requestCost } from './loads/cpu-per-request.ts';
+import {
+  compressedProduceCost,
+  fetchBesideCopyLoop,
+  perfTestCost,
+  produceBesideBareServer,
+} from './loads/cpu-per-gb.ts';
+import { pacedRequestCost, requestBesideBareServer } from './loads/cpu-per-request.ts';
 import { decodeLoad } from './loads/decode.ts';
 import { describe } from './loads/describe.ts';
 import { drain } from './loads/drain.ts';
@@ -109,13 +114,15 @@ const LOADS: Readonly<Record<string, Load>> = {
   'beside-keyed-kcat': shared('beside keyed writes from kcat', keyedKcatNeighbour),
   keyed: shared('50 producers with keys', keyedProducers),
   drain: shared('drain', drain),
-  'cpu-produce': shared('CPU per GB, produce', produceCost(PLAINTEXT)),
+  'cpu-produce': shared('CPU per GB, produce', produceBesideBareServer),
+  'cpu-perf': shared('CPU per GB, producer-perf-test', perfTestCost),
   'cpu-zstd': shared('CPU per GB, zstd', compressedProduceCost('zstd')),
   'cpu-gzip': shared('CPU per GB, gzip', compressedProduceCost('gzip')),
   'cpu-snappy': shared('CPU per GB, snappy', compressedProduceCost('snappy')),
   'cpu-lz4': shared('CPU per GB, lz4', compressedProduceCost('lz4')),
   'cpu-fetch': shared('CPU per GB, fetch', fetchBesideCopyLoop),
-  'cpu-request': shared('CPU per request', requestCost(PLAINTEXT)),
+  'cpu-request': shared('CPU per request', requestBesideBareServer),
+  'cpu-paced': shared('CPU per request, 1,000 per second', pacedRequestCost),
   'schema-registry': shared('schema-registry', schemaRegistry),
   connections: { run: connections },
   memory: { run: memory },

@@ -6,6 +6,7 @@ import { lineOf } from '../harness/producing.ts';
 import { javaArguments, run } from '../harness/programs.ts';
 import { COST, type Row } from '../harness/rows.ts';
 import { endToEnd } from './end-to-end.ts';
+import { everydayLoad } from './everyday.ts';
 import { idleCluster, lightLoad } from './many-partitions.ts';
 import { replicatedPlaintext, replicatedTls } from './replicated.ts';
 import { sustainedLoad } from './sustained.ts';
@@ -253,6 +254,7 @@ export const CLUSTER_LOADS: Readonly<Record<string, ClusterLoad>> = {
   'controller-failover': controllerFailover,
   tls: replicatedTls,
   light: lightLoad,
+  everyday: everydayLoad,
   idle: idleCluster,
   sustained: sustainedLoad,
 };

@@ -8,7 +8,7 @@ import { NOT_SERVED_YET } from './offsets.ts';
 import { sleep } from './programs.ts';
 import { WireConnection } from './wire.ts';
 
-const VERSION = 9;
+export const PRODUCE_VERSION = 9;
 
 /** Returns a line of `bytes` bytes with little repetition. */
 export function lineOf(bytes: number, index: number): string {
@@ -69,7 +69,7 @@ export function produceFrame(shape: BatchShape): Buffer {
 export function batchesFrame(topic: string, batches: readonly PartitionBatch[]): Buffer {
   return encodeRequestFrame(
     produceRequest,
-    VERSION,
+    PRODUCE_VERSION,
     { correlationId: 1, clientId: 'bench' },
     { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData: [{ name: topic, partitionData: batches }] },
   );
@@ -77,7 +77,7 @@ export function batchesFrame(topic: string, batches: readonly PartitionBatch[]):
 
 /** Returns the first error code of any partition, or 0. */
 function errorOf(response: Buffer): number | undefined {
-  const { body } = decodeResponseFrame(produceResponse, VERSION, response);
+  const { body } = decodeResponseFrame(produceResponse, PRODUCE_VERSION, response);
   const partitions = body.responses[0]?.partitionResponses;
   return (partitions?.find(({ errorCode }) => errorCode !== 0) ?? partitions?.[0])?.errorCode;
 }

@@ -23,6 +23,11 @@ export interface Row {
 /** The common fields of a row that measures time or CPU time. */
 export const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
 
+/** Like `COST`, for a row in which Kafka must need at least `factor` times as much as kts. */
+export function leadOf(factor: number): Omit<Row, 'key' | 'title'> {
+  return { ...COST, must: { ratio: 1 / factor } };
+}
+
 /** All runs of one row, in the order in which they were made. */
 export type Runs = Partial<Record<EngineName, readonly number[]>>;
 

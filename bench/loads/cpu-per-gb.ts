@@ -3,16 +3,19 @@
  * event loop, so its share sets the ceiling of a node. Compressed records count with their uncompressed size.
  */
 import { CODEC, type CodecName } from '../../src/protocol/compression/compression.ts';
+import { besideBareServer, type Server } from '../harness/bare-server.ts';
 import type { Broker } from '../harness/broker.ts';
+import { kts } from '../harness/contest.ts';
 import { measureCopyLoop } from '../harness/copy-loop.ts';
 import { fetchRepeatedly } from '../harness/fetching.ts';
 import { checkRecordCount, range } from '../harness/offsets.ts';
 import { type BatchShape, jsonLine, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
-import { GIGABYTE, loadIntoPageCache, MEGABYTE, mainThreadCpuSeconds } from '../harness/programs.ts';
-import { COST, type Row } from '../harness/rows.ts';
-import type { Readings, SharedLoad } from '../harness/session.ts';
+import { GIGABYTE, loadIntoPageCache, MEGABYTE, mainThreadCpuSeconds, run } from '../harness/programs.ts';
+import { COST, leadOf, type Row } from '../harness/rows.ts';
+import type { Readings, Session, SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 import { filled, OF_1_KB } from './fetch.ts';
+import { onNewTopic } from './produce.ts';
 
 /** One connection and one partition each, so that a broker can work on several batches at once. */
 const PRODUCERS = 4;
@@ -36,9 +39,13 @@ export const TLS: Route = { key: 'tls-', what: ' over TLS', connect: tls };
 
 const RATE = { better: 'more', ratio: 'times' } as const;
 
+/** The factors by which kts must lead, for the loads that have a target. */
+const LEADS: Readonly<Record<string, number>> = { 'gb-produce': 3.3, 'gb-perf': 2, 'gb-fetch': 2 };
+
 function rowsOf(key: string, what: string): Row[] {
+  const lead = LEADS[key];
   return [
-    { ...COST, key: `${key}-cpu`, title: `${what}, broker CPU seconds per GB` },
+    { ...(lead === undefined ? COST : leadOf(lead)), key: `${key}-cpu`, title: `${what}, broker CPU seconds per GB` },
     { ...COST, key: `${key}-loop`, title: '  event-loop CPU seconds per GB' },
     { ...RATE, key: `${key}-ceiling`, title: '  MB/s that would saturate the event loop' },
     { ...RATE, key: `${key}-rate`, title: '  measured MB/s' },
@@ -46,7 +53,11 @@ function rowsOf(key: string, what: string): Row[] {
 }
 
 /** Runs `transfer`, which returns its bytes, and returns the readings for `rowsOf`. */
-async function costOf(broker: Broker, key: string, transfer: () => Promise<number>): Promise<Readings> {
+async function costOf(
+  broker: Server & { readonly name?: string },
+  key: string,
+  transfer: () => Promise<number>,
+): Promise<Readings> {
   const cpuBefore = broker.cpuSeconds();
   const loopBefore = mainThreadCpuSeconds(broker.pid);
   const startedMs = performance.now();
@@ -74,36 +85,64 @@ interface Produce {
   readonly megabytes: number;
 }
 
-function produce({ key, what, connect, shape, megabytes }: Produce): SharedLoad {
+/** Returns the readings, and the number of records that were sent. */
+async function sendBatches(
+  server: Server,
+  session: Session,
+  { key, shape, megabytes }: Produce,
+  { topic, connect }: { readonly topic: string; readonly connect: () => Promise<WireConnection> },
+): Promise<[Readings, number]> {
+  const batchBytes = shape.records * shape.recordBytes;
+  const count = Math.ceil((session.count(megabytes) * MEGABYTE) / batchBytes / PRODUCERS);
+  const producers = await Promise.all(
+    range(PRODUCERS).map(async (partition) => ({
+      connection: await connect(),
+      frame: produceFrame({ ...shape, topic, partition }),
+    })),
+  );
+  try {
+    for (const { connection, frame } of producers) await produceFirst(connection, frame);
+    const readings = await costOf(server, key, async () => {
+      await Promise.all(producers.map((one) => produceTimes(one.connection, one.frame, { count, inFlight: 5 })));
+      return PRODUCERS * count * batchBytes;
+    });
+    return [readings, PRODUCERS * (count + 1) * shape.records];
+  } finally {
+    for (const { connection } of producers) connection.close();
+  }
+}
+
+function produce(load: Produce): SharedLoad {
   return {
-    rows: rowsOf(key, what),
-    run: async (broker, session) => {
-      const topic = session.topicName();
-      const partitions = range(PRODUCERS);
-      const batchBytes = shape.records * shape.recordBytes;
-      const count = Math.ceil((session.count(megabytes) * MEGABYTE) / batchBytes / PRODUCERS);
-      await broker.createTopic(topic, PRODUCERS);
-      const producers = await Promise.all(
-        partitions.map(async (partition) => ({
-          connection: await connect(broker),
-          frame: produceFrame({ ...shape, topic, partition }),
-        })),
-      );
-      try {
-        for (const { connection, frame } of producers) await produceFirst(connection, frame);
-        const readings = await costOf(broker, key, async () => {
-          await Promise.all(producers.map((one) => produceTimes(one.connection, one.frame, { count, inFlight: 5 })));
-          return PRODUCERS * count * batchBytes;
+    rows: rowsOf(load.key, load.what),
+    run: (broker, session) =>
+      onNewTopic(broker, session, { partitions: PRODUCERS }, async (topic) => {
+        const [readings, records] = await sendBatches(broker, session, load, {
+          topic,
+          connect: () => load.connect(broker),
         });
-        await checkRecordCount(broker.port, [{ topic, partitions }], PRODUCERS * (count + 1) * shape.records);
+        await checkRecordCount(broker.port, [{ topic, partitions: range(PRODUCERS) }], records);
         return readings;
-      } finally {
-        for (const { connection } of producers) connection.close();
-        await broker.deleteTopic(topic);
-      }
-    },
+      }),
   };
 }
+
+/** A real producer, which is idempotent and puts batches for several partitions into a request. */
+export const perfTestCost: SharedLoad = {
+  rows: rowsOf('gb-perf', 'kts producer-perf-test, 1 KB, 64 KB, linger 5'),
+  run: (broker, session) =>
+    onNewTopic(broker, session, { partitions: PRODUCERS }, async (topic) => {
+      const records = session.count(1_000_000);
+      const [command, ...words] = kts('producer-perf-test', topic, '-b', broker.bootstrap, '-n', `${records}`);
+      const settings = ['--record-size', '1024', '--command-property', 'batch.size=65536', 'linger.ms=5'];
+      const readings = await costOf(broker, 'gb-perf', async () => {
+        await run(command as string, [...words, ...settings]);
+        return records * 1024;
+      });
+      await checkRecordCount(broker.port, [{ topic, partitions: range(PRODUCERS) }], records);
+      return readings;
+    }),
+};
 
 export function fetchCost({ connect, ...route }: Route): SharedLoad {
   const key = `gb-${route.key}fetch`;
@@ -158,10 +197,24 @@ export const fetchBesideCopyLoop: SharedLoad = {
   },
 };
 
-export function produceCost({ key, what, connect }: Route): SharedLoad {
+function uncompressed({ key, what, connect }: Route): Produce {
   const megabytes = connect === tls ? 512 : 1024;
-  return produce({ key: `gb-${key}produce`, what: `produce${what}`, connect, shape: OF_1_KB.shape, megabytes });
+  return { key: `gb-${key}produce`, what: `produce${what}`, connect, shape: OF_1_KB.shape, megabytes };
 }
+
+export function produceCost(route: Route): SharedLoad {
+  return produce(uncompressed(route));
+}
+
+export const produceBesideBareServer = besideBareServer(
+  produceCost(PLAINTEXT),
+  'gb-produce-bare',
+  async (server, session) => {
+    const connect = () => WireConnection.connect(server.port);
+    const [readings] = await sendBatches(server, session, uncompressed(PLAINTEXT), { topic: 'bare', connect });
+    return readings['gb-produce-cpu'] as number;
+  },
+);
 
 export function compressedProduceCost(codec: CodecName): SharedLoad {
   return produce({

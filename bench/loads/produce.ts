@@ -22,11 +22,11 @@ export function cpuRow(key: string, what: string, must = 0.6): Row {
   };
 }
 
-/** Runs a load on a topic of its own; adds the broker's CPU seconds. */
+/** Runs a load on a topic of its own. If `cpu` is given, adds the broker's CPU seconds under that key. */
 export async function onNewTopic(
   broker: Broker,
   session: Session,
-  { partitions = 1, cpu }: { readonly partitions?: number; readonly cpu: string },
+  { partitions = 1, cpu }: { readonly partitions?: number; readonly cpu?: string },
   load: (topic: string) => Promise<Readings>,
 ): Promise<Readings> {
   const topic = session.topicName();
@@ -34,7 +34,7 @@ export async function onNewTopic(
   try {
     const before = broker.cpuSeconds();
     const readings = await load(topic);
-    return { ...readings, [cpu]: broker.cpuSeconds() - before };
+    return cpu === undefined ? readings : { ...readings, [cpu]: broker.cpuSeconds() - before };
   } finally {
     await broker.deleteTopic(topic);
   }
