@@ -4,6 +4,8 @@
  * two so that buffers can be reused, and the total retained is bounded.
  */
 const SMALLEST = 4 * 1024;
+/** A frame up to this size is not pooled, and need not be returned. */
+export const MAX_UNPOOLED_BYTES: number = SMALLEST / 2;
 /** The largest pooled buffer, and by default also the most that a pool keeps. */
 export const LARGEST = 16 * 1024 * 1024;
 
@@ -32,7 +34,7 @@ export class FramePool {
 
   /** Returns exactly `size` bytes, uninitialised. */
   take(size: number): Buffer {
-    if (size <= SMALLEST / 2) return Buffer.allocUnsafe(size);
+    if (size <= MAX_UNPOOLED_BYTES) return Buffer.allocUnsafe(size);
     if (size > LARGEST) return Buffer.allocUnsafeSlow(size);
     const capacity = size <= SMALLEST ? SMALLEST : 1 << (32 - Math.clz32(size - 1));
     const free = this.#free.get(capacity);
@@ -49,8 +51,9 @@ export class FramePool {
    * is only a view of one, or was already returned.
    */
   give(frame: Buffer): void {
+    if (frame.length <= MAX_UNPOOLED_BYTES) return;
     const memory: PooledMemory = frame.buffer;
-    if (frame.length <= SMALLEST / 2 || frame.byteOffset !== 0 || memory.lentBy !== this) return;
+    if (frame.byteOffset !== 0 || memory.lentBy !== this) return;
     memory.lentBy = null;
     const capacity = memory.byteLength;
     if (this.#keptBytes + capacity > this.#keepBytes) {

@@ -1,9 +1,10 @@
 /**
- * Writes a connection's responses. It joins the small responses of one event loop turn, returns the buffers of large
- * ones to the pool once the kernel has taken them, and detects a peer that does not read.
+ * Writes a connection's responses. It joins the small responses of one event loop turn, returns their buffers to
+ * the pool once the kernel has taken them, and detects a peer that does not read.
  */
 
-import type { FramePool } from '../../base/frame-pool.ts';
+import { copyAllInto } from '../../base/copy-bytes.ts';
+import { type FramePool, MAX_UNPOOLED_BYTES } from '../../base/frame-pool.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { FrameTarget, SplitFrame } from '../../protocol/frames.ts';
 import { bytesOfRecords, type LentMemory, type RecordsSource } from '../../protocol/schema.ts';
@@ -27,7 +28,7 @@ export interface ResponseWriterShared {
   readonly listings: Pick<ListingMemory, 'admit' | 'sent'>;
   /** Null if all records are copied. */
   readonly zeroCopy: ZeroCopy | null;
-  /** Bytes of large responses that sockets have not taken yet. */
+  /** Bytes of all but the smallest responses that sockets have not taken yet. */
   responseBytes: number;
   /** The number of those responses that send records from where they are. */
   splitResponses: number;
@@ -101,9 +102,17 @@ export class ResponseWriter {
         bytes += (ready[end] as Buffer).length;
         end++;
       }
-      this.#write(end === at + 1 ? first : Buffer.concat(ready.slice(at, end), bytes));
+      this.#write(end === at + 1 ? first : this.#join(ready.slice(at, end), bytes));
       at = end;
     }
+  }
+
+  #join(frames: readonly Buffer[], bytes: number): Buffer {
+    const { pool } = this.#shared;
+    const joined = pool.take(bytes);
+    copyAllInto(joined, 0, frames);
+    for (const frame of frames) pool.give(frame);
+    return joined;
   }
 
   #count(bytes: number): void {
@@ -114,7 +123,7 @@ export class ResponseWriter {
   #write(frame: Buffer): void {
     const shared = this.#shared;
     this.#count(frame.length);
-    if (frame.length <= JOIN_BYTES) {
+    if (frame.length <= MAX_UNPOOLED_BYTES) {
       this.#connection.write(frame);
       return;
     }

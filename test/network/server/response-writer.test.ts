@@ -128,3 +128,22 @@ describe('remote records in a response', () => {
     expect(loadOthers()[0]).toBe(chunks[0]);
   });
 });
+
+it.each([[[3000]], [[20_000]], [[100, 3000, 5000]]])('reuses the buffers of responses with the sizes %j', (sizes) => {
+  const shared = { pool: new FramePool(), metrics: {}, listings: { sent() {} }, zeroCopy: null, responseBytes: 0 };
+  const write = vi.fn<(bytes: Buffer, written: () => void) => void>();
+  const writer = new ResponseWriter({ write } as never, shared as never);
+  const respond = () => {
+    for (const size of sizes) writer.add(writer.target.allocate(size).fill(size));
+    writer.flush();
+    const [bytes, written] = write.mock.lastCall!;
+    // A buffer must not be reused before the kernel has taken it.
+    shared.pool.give(shared.pool.take(bytes.length).fill(0));
+    expect(bytes.equals(Buffer.concat(sizes.map((size) => Buffer.alloc(size, size))))).toBe(true);
+    written();
+  };
+  respond();
+  using allocations = vi.spyOn(Buffer, 'allocUnsafeSlow');
+  for (let count = 0; count < 5; count++) respond();
+  expect([allocations.mock.calls, shared.responseBytes]).toEqual([[], 0]);
+});
