@@ -124,6 +124,8 @@ it('fails the load at a batch that overruns the log instead of skipping the rest
   const batch = records({}, 'a');
   for (let n = 0; n < 3; n++) log.appendAsLeader(records({}, 'a'), 0);
   log.highWatermark = 3;
+  // The headers of batches that were just appended are not read again.
+  broker.time.advance(2000);
   log.segments[0]?.log.get().writeSync(Buffer.of(1), 0, 1, batch.length + 9);
   await expect(load(1)).rejects.toMatchObject({ code: ErrorCode.CORRUPT_MESSAGE });
 });

@@ -145,7 +145,7 @@ export function testContext(overrides: { files?: Files; maxOpenFiles?: number; r
     timers: new FakeTimers(clock),
     random: new SeededRandom(7),
     logger: new LineLogger(),
-    producerIdExpirationMs: 86_400_000,
+    producerIdExpirationMs: () => 86_400_000,
     recoveredDirectory: overrides.recovered ?? null,
     failures,
     bugs,

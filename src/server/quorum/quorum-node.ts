@@ -270,7 +270,7 @@ function logContext({ config, runtime, logger, onFatal }: QuorumNodeOptions): Lo
     ...runtime,
     pool: new FilePool(runtime.files),
     logger: named,
-    producerIdExpirationMs: config['producer.id.expiration.ms'],
+    producerIdExpirationMs: () => config['producer.id.expiration.ms'],
     recoveredDirectory: `${config.metadataLogDir}.recovered`,
     onStorageFailure: (message, cause) => {
       named.error(message, cause);

@@ -353,7 +353,6 @@ export class LogManager {
   #contextOf(directory: LogDirectory): LogContext {
     const { files, clock, timers, random, logger, setAsideLimits: limits } = this.#options;
     const space = new SpaceGuard(files, directory.path, this.#logger);
-    const producerSettings = () => this.producerSettings;
     const stepBytes = files.writeBackBytes?.() ?? null;
     const services = { clock, timers, logger: this.#logger };
     return {
@@ -375,12 +374,8 @@ export class LogManager {
       hasStaleStart: (name) => directory.hasStaleStart(name),
       coldReads: new ColdReads(clock, files, this.#options.asksPageCache ? new PageCacheProbe(clock) : null),
       logger: logger.named('kafka.log.UnifiedLog'),
-      get producerIdExpirationMs() {
-        return producerSettings().idExpirationMs;
-      },
-      get verifiesTransactions() {
-        return producerSettings().verifiesTransactions;
-      },
+      producerIdExpirationMs: () => this.producerSettings.idExpirationMs,
+      verifiesTransactions: () => this.producerSettings.verifiesTransactions,
       recoveredDirectory: `${directory.path}.recovered`,
       removeInBackground: (path) => this.#removal.removeFile(path),
       onFullDisk: () => {

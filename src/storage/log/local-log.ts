@@ -253,7 +253,7 @@ export class LocalLog {
       if (isCached === true && !coldReads.areLikely) cachedBytes = wanted.maxBytes;
     }
     const slice = isRecent
-      ? sliceSegments(this, startOffset, maxBytes, options)
+      ? sliceSegments(this, startOffset, maxBytes, options, true)
       : coldReads.timed(() => sliceSegments(this, startOffset, maxBytes, options));
     if (slice.sizeInBytes === 0) return slice;
     slice.coldReads = coldReads;
@@ -277,7 +277,7 @@ export class LocalLog {
   }
 
   shouldRoll(incoming: Parameters<LogSegment['shouldRoll']>[1], limits: RollLimits = this.config): boolean {
-    return this.#active.shouldRoll(limits, incoming, this.#context.clock.nowMs());
+    return this.#active.shouldRoll(limits, incoming, this.#context.clock);
   }
 
   /** Starts a new active segment. The previous one must have been sealed. With `hasFiles`, its empty files exist. */

@@ -19,9 +19,9 @@ export interface LogContext {
   readonly timers: Timers;
   readonly random: Random;
   readonly logger: Logger;
-  readonly producerIdExpirationMs: number;
+  producerIdExpirationMs(): number;
   /** `transaction.partition.verification.enable`. Defaults to true. */
-  readonly verifiesTransactions?: boolean;
+  verifiesTransactions?(): boolean;
   /** Measures how long flushes take. */
   readonly flushTimes?: Histogram;
   /** Checks free disk space before records are written. Absent if no space is reserved. */

@@ -59,7 +59,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
     try {
       const entries = decodeProducerSnapshot(files.readFileSync(path), path);
       const nowMs = expiryTimeMs(clock);
-      producers.restore(entries.filter((entry) => !isExpired(entry, nowMs, context.producerIdExpirationMs)));
+      producers.restore(entries.filter((entry) => !isExpired(entry, nowMs, context.producerIdExpirationMs())));
       from = offset;
     } catch (error) {
       if (!(error instanceof CorruptSnapshotError)) throw error;
@@ -81,7 +81,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
   const nowMs = expiryTimeMs(clock);
   if (from < scope.logEndOffset) {
     replayProducers(scope, from, producers);
-    producers.expire(nowMs, context.producerIdExpirationMs);
+    producers.expire(nowMs, context.producerIdExpirationMs());
   }
   return from;
 }

@@ -162,7 +162,7 @@ function loadProducers(
   { topic, partition, path: directory, clean }: OpenLogOptions,
   { segments, logEndOffset, gaps, names }: Pick<LoadedLog, 'segments' | 'logEndOffset' | 'gaps' | 'names'>,
 ): Pick<LoadedLog, 'producers' | 'snapshotOffset'> {
-  const producers = new ProducerState(`${topic}-${partition}`, () => context.verifiesTransactions ?? true);
+  const producers = new ProducerState(`${topic}-${partition}`, () => context.verifiesTransactions?.() ?? true);
   const first = (segments[0] as LogSegment).baseOffset;
   const trustedUpTo = gaps.find((offset) => offset >= first) ?? logEndOffset;
   const scope = { directory, segments, logEndOffset, trustedUpTo, names, assumeEmpty: clean };

@@ -7,13 +7,14 @@ import { assert } from '../../base/assert.ts';
 import { baseOffsetAt, batchSizeAt, lastOffsetAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { FileHandle, ThreadedWrite } from '../../runtime/runtime.ts';
+import type { Clock, FileHandle, ThreadedWrite } from '../../runtime/runtime.ts';
 import { childPath, INDEX_SUFFIX, LOG_SUFFIX, offsetName, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from '../file-names.ts';
 import type { FilePool, PooledFile } from '../file-pool.ts';
 import { findBatch, found, walkHeaders } from './batch-scan.ts';
 import { CorruptIndexError, type EntryFile } from './entry-file.ts';
 import { OFFSET_INDEX_ENTRY_BYTES, OffsetIndex } from './offset-index.ts';
 import { SegmentIndex } from './segment-index.ts';
+import { SegmentTail } from './segment-tail.ts';
 import { TIME_INDEX_ENTRY_BYTES, TimeIndex, type TimestampOffset } from './time-index.ts';
 import { TransactionIndex } from './transaction-index.ts';
 
@@ -68,6 +69,8 @@ export class LogSegment {
   #isCheckDeferred = false;
   #areIndexesOpen = false;
   #bytesSinceIndexEntry = 0;
+  /** Null unless batches were appended since the segment was opened, truncated or sealed. */
+  #tail: SegmentTail | null = null;
   /**
    * The position of a batch whose offsets `loadTail` found to be out of order, which means corruption; otherwise null.
    */
@@ -97,7 +100,7 @@ export class LogSegment {
     if (options.isNew) this.#maxTimestamp = { timestamp: -1, offset: options.baseOffset };
   }
 
-  get #indexes(): Indexes {
+  #indexes(): Indexes {
     this.#usedIndexes ??= this.#createIndexes();
     return this.#usedIndexes;
   }
@@ -134,16 +137,16 @@ export class LogSegment {
 
   /** Throws a CorruptIndexError if the file is inconsistent with this segment. */
   get offsetIndex(): OffsetIndex {
-    return this.#indexes[0].get(this.#isNew);
+    return this.#indexes()[0].get(this.#isNew);
   }
 
   /** Throws a CorruptIndexError if the file is inconsistent with this segment. */
   get timeIndex(): TimeIndex {
-    return this.#indexes[1].get(this.#isNew);
+    return this.#indexes()[1].get(this.#isNew);
   }
 
   get transactionIndex(): TransactionIndex {
-    return this.#withIndexRepair(() => this.#indexes[2].get(this.#isNew));
+    return this.#withIndexRepair(() => this.#indexes()[2].get(this.#isNew));
   }
 
   /**
@@ -174,7 +177,7 @@ export class LogSegment {
   shouldRoll(
     limits: RollLimits,
     incoming: { batches: number; bytes: number; maxTimestamp: number; maxOffset: number; assumesEmpty?: boolean },
-    nowMs: number,
+    clock: Clock,
   ): boolean {
     const { batches } = incoming;
     if (this.size > Math.min(limits.segmentBytes, MAX_SEGMENT_BYTES) - incoming.bytes) return true;
@@ -182,7 +185,7 @@ export class LogSegment {
     const maxTimeEntries = Math.floor(limits.segmentIndexBytes / TIME_INDEX_ENTRY_BYTES);
     // The time index has the larger entries. A single batch always fits into an empty segment.
     if (this.size === 0 || incoming.assumesEmpty === true) return batches > 1 && batches >= maxTimeEntries;
-    if (this.#waitedMs(incoming.maxTimestamp, nowMs) > limits.segmentMs - this.rollJitterMs) return true;
+    if (this.#waitedMs(incoming.maxTimestamp, clock) > limits.segmentMs - this.rollJitterMs) return true;
     this.#openIndexes();
     return (
       this.offsetIndex.entries + batches > Math.floor(limits.segmentIndexBytes / OFFSET_INDEX_ENTRY_BYTES) ||
@@ -191,9 +194,9 @@ export class LogSegment {
   }
 
   /** Returns the segment's age, by record timestamps if there are any, and otherwise by the wall clock. */
-  #waitedMs(maxTimestamp: number, nowMs: number): number {
+  #waitedMs(maxTimestamp: number, clock: Clock): number {
     const first = this.#rollingTimestamp();
-    return first >= 0 ? maxTimestamp - first : nowMs - this.createdMs;
+    return first >= 0 ? maxTimestamp - first : clock.nowMs() - this.createdMs;
   }
 
   /**
@@ -258,10 +261,12 @@ export class LogSegment {
   }
 
   #noteWritten(parts: readonly Buffer[], indexIntervalBytes: number): void {
+    this.#tail ??= new SegmentTail();
     for (const bytes of parts) {
       for (let at = 0; at < bytes.length;) {
         const size = batchSizeAt(bytes, at);
         this.noteAppended(bytes, this.size, { at, size, interval: indexIntervalBytes });
+        this.#tail.add(baseOffsetAt(bytes, at), lastOffsetAt(bytes, at), this.size, size);
         this.size += size;
         at += size;
       }
@@ -290,8 +295,12 @@ export class LogSegment {
     this.#bytesSinceIndexEntry += batch.size;
   }
 
-  /** Finds the batch that contains `offset`, or else the next one. If it returns true, the batch is in `found`. */
-  locate(offset: number): boolean {
+  /**
+   * Finds the batch that contains `offset`, or else the next one. If it returns true, the batch is in `found`. Unless the
+   * offset `isRecent`, and so cannot have left the page cache, the batch's header is read and checked.
+   */
+  locate(offset: number, isRecent = false): boolean {
+    if (isRecent && this.#tail?.locate(offset)) return true;
     const from = this.#withIndexRepair(() => this.offsetIndex.positionBefore(offset));
     const isFound = findBatch(this, from, offset);
     if (isFound && found.baseOffset <= offset) return true;
@@ -324,8 +333,8 @@ export class LogSegment {
   }
 
   /** Returns the end position of the batches below `offset`. */
-  endPositionBefore(offset: number): number {
-    return this.locate(offset) ? found.position : this.size;
+  endPositionBefore(offset: number, isRecent = false): number {
+    return this.locate(offset, isRecent) ? found.position : this.size;
   }
 
   /**
@@ -403,12 +412,13 @@ export class LogSegment {
   }
 
   truncateToPosition(position: number, endOffset: number, nowMs: number): void {
+    this.#tail = null;
     this.#withIndexRepair(() => {
-      for (const index of this.#indexes) index.get(this.#isNew).truncateTo(endOffset);
+      for (const index of this.#indexes()) index.get(this.#isNew).truncateTo(endOffset);
     });
     this.log.truncate(position);
     // The next start would take an empty transaction index for a corrupt one.
-    if (this.transactionIndex.entries === 0) this.#indexes[2].reset((path) => this.#pool.files.removeSync(path));
+    if (this.transactionIndex.entries === 0) this.#indexes()[2].reset((path) => this.#pool.files.removeSync(path));
     this.size = position;
     this.#bytesSinceIndexEntry = 0;
     if (position === 0) {
@@ -422,7 +432,7 @@ export class LogSegment {
   /** Throws a CorruptIndexError if an index is inconsistent with this segment. */
   checkIndexes(): void {
     void this.timeIndex.entries;
-    void this.#indexes[2].get(this.#isNew).entries;
+    void this.#indexes()[2].get(this.#isNew).entries;
     this.#checkLastEntry(this.offsetIndex);
   }
 
@@ -445,7 +455,8 @@ export class LogSegment {
 
   /** Discards the indexes. The caller must then call `noteAppended` for each batch. */
   resetIndexes(remove = (path: string): void => this.#pool.files.removeSync(path)): void {
-    for (const index of this.#indexes) index.reset(remove);
+    for (const index of this.#indexes()) index.reset(remove);
+    this.#tail = null;
     this.#bytesSinceIndexEntry = 0;
     this.#maxTimestampMs = -1;
     this.#maxTimestampOffset = this.baseOffset;
@@ -454,8 +465,9 @@ export class LogSegment {
 
   /** Makes the segment inactive: appends the final time index entry and writes out the indexes. */
   seal(): void {
+    this.#tail = null;
     this.completeIndexes();
-    for (const index of this.#indexes) index.get(this.#isNew).seal();
+    for (const index of this.#indexes()) index.get(this.#isNew).seal();
   }
 
   /** Appends the final time index entry in memory, and returns the indexes. */
@@ -466,7 +478,7 @@ export class LogSegment {
       timeIndex.keepsTail = true;
       if (this.#maxTimestampMs >= 0) timeIndex.maybeAppend(this.#maxTimestampMs, this.#maxTimestampOffset);
       timeIndex.keepsTail = false;
-      return this.#indexes.map((index) => index.get(this.#isNew));
+      return this.#indexes().map((index) => index.get(this.#isNew));
     });
   }
 
@@ -477,7 +489,7 @@ export class LogSegment {
     // An index that cannot be opened must not hide a failed sync of the records, or leave it unhandled.
     const results = await Promise.allSettled([
       this.log.get().sync(),
-      ...this.#indexes.map(async (index) => index.get(this.#isNew).sync()),
+      ...this.#indexes().map(async (index) => index.get(this.#isNew).sync()),
     ]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }

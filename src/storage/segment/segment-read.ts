@@ -49,19 +49,20 @@ export function floorSegment(segments: readonly LogSegment[], offset: number): n
 
 /**
  * Returns a slice from the batch that contains `startOffset`, or the next batch after a gap, up to at most the end of
- * its segment.
+ * its segment. See `LogSegment.locate` for `isRecent`.
  */
 export function sliceSegments(
   log: SegmentedLog,
   startOffset: number,
   maxBytes: number,
   options: ReadOptions,
+  isRecent = false,
 ): FetchSlice {
   const { segments, logEndOffset } = log;
   for (let i = floorSegment(segments, startOffset); i < segments.length; i++) {
     const segment = segments[i] as LogSegment;
     // The offset is in a gap at the end of this segment, so continue with the next one.
-    if (!segment.locate(startOffset)) continue;
+    if (!segment.locate(startOffset, isRecent)) continue;
     const { position, size: batchSize, baseOffset, lastOffset } = found;
     const nextBase = segments[i + 1]?.baseOffset ?? logEndOffset;
     if (lastOffset >= nextBase) throw corruptBatchError(segment.log.path, position);
@@ -72,7 +73,7 @@ export function sliceSegments(
     }
     // Java consumers fail on a response that has record bytes but no complete batch.
     if (!options.minOneBatch && maxBytes < batchSize) return EMPTY_SLICE;
-    const end = options.maxOffset >= nextBase ? segment.size : segment.endPositionBefore(options.maxOffset);
+    const end = options.maxOffset >= nextBase ? segment.size : segment.endPositionBefore(options.maxOffset, isRecent);
     const limit = options.minOneBatch ? Math.max(maxBytes, batchSize) : maxBytes;
     const size = Math.min(end - position, limit);
     if (size <= 0) return EMPTY_SLICE;

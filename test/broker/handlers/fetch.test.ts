@@ -359,6 +359,8 @@ describe('corrupt records on disk', () => {
     const file = join(broker.partition('t').log.path, '00000000000000000000.log');
     const bytes = fs.readFileSync(file);
     const one = bytes.length / 3;
+    // The headers of batches that were just appended are not read again.
+    broker.time.advance(2000);
     bytes.fill(0xff, one, 2 * one);
     fs.writeFileSync(file, bytes);
     expect(values(await fetch({ partitionMaxBytes: one }))).toEqual(['a']);

@@ -18,7 +18,7 @@ const SEED = Number(process.env['KTS_TEST_SEED'] ?? 1);
 /** Writes records from several producers, in committed and aborted transactions, across many small segments. */
 async function fill(directory: string): Promise<void> {
   const random = new SeededRandom(SEED);
-  const context = { ...testContext(), verifiesTransactions: false };
+  const context = { ...testContext(), verifiesTransactions: () => false };
   context.clock.ms = Date.now();
   const log = openLog(context, '', {
     path: directory,

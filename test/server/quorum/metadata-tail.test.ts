@@ -22,7 +22,7 @@ function openLog(directory: string, errors: string[]): MetadataLog {
       ...nodeRuntime,
       pool: new FilePool(nodeRuntime.files),
       logger,
-      producerIdExpirationMs: 1000,
+      producerIdExpirationMs: () => 1000,
       recoveredDirectory: null,
       onStorageFailure: (message) => errors.push(message),
       onBug: ({ message }) => errors.push(message),

@@ -190,7 +190,7 @@ class Scenario {
   #open(clean: boolean): UnifiedLog {
     const { clock } = this.#context;
     this.#context = { ...testContext(), clock };
-    const context = { ...this.#context, verifiesTransactions: false };
+    const context = { ...this.#context, verifiesTransactions: () => false };
     return openLog(context, this.#directory, { config, clean, recoveryPoint: clean ? Number.MAX_SAFE_INTEGER : 0 });
   }
 }

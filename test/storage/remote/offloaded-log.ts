@@ -21,7 +21,7 @@ const CACHE_BYTES = 8 * 1024 * 1024;
 
 export class OffloadedLog {
   readonly root = temporaryDirectory();
-  readonly context = { ...testContext(), verifiesTransactions: false };
+  readonly context = { ...testContext(), verifiesTransactions: () => false };
   readonly store = new DirectoryStore({ kind: 'directory', path: this.#made('store'), prefix: '' }, nodeRuntime);
   readonly segments = new RemoteSegments(OWNER);
   readonly log: UnifiedLog;
