@@ -7,6 +7,7 @@
  * field if and only if the field declares a default.
  */
 
+import { getOrCreate } from '../base/maps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { FileRange } from '../runtime/runtime.ts';
 
@@ -312,7 +313,10 @@ export function parseVersions(text: VersionText): VersionRange | null {
   return { min: Number(text), max: Number(text) };
 }
 
+/** Each frame's header depends on a range, and the schemas have only a few dozen different ones. */
+const PARSED_VERSIONS = new Map<VersionText, VersionRange | null>();
+
 export function inVersions(text: VersionText, version: number): boolean {
-  const range = parseVersions(text);
+  const range = getOrCreate(PARSED_VERSIONS, text, () => parseVersions(text));
   return range !== null && version >= range.min && version <= range.max;
 }

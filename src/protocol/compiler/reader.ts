@@ -12,6 +12,9 @@ import type { UnknownTag } from '../schema.ts';
 export const MAX_STRING_BYTES = 32767;
 /** Below this length, a loop is faster than a call to the native decoder. */
 const SHORT_STRING = 16;
+const RECENT_SLOTS = 64;
+/** Comparing a longer string takes as long as decoding it. */
+const SLOT_BYTES = 64;
 
 const LONGEST_VARINT = 5;
 
@@ -48,8 +51,28 @@ export function stringTooLong(path: string, length: number): ProtocolError {
   return new ProtocolError(`${path}: a string of ${length} bytes is longer than ${MAX_STRING_BYTES}`);
 }
 
+/** Requests repeat their client id and topic names. A string that is reused is neither built nor hashed again. */
+const recentTexts = new Array<string>(RECENT_SLOTS).fill('');
+/** For each of those strings, its length in bytes and then its bytes. */
+const recentBytes = new Uint8Array(RECENT_SLOTS * SLOT_BYTES);
+
 /** Decodes UTF-8. As in Kafka, invalid sequences become U+FFFD. The caller must have checked the bounds. */
 export function readText(bytes: Buffer, position: number, length: number): string {
+  if (length === 0 || length >= SLOT_BYTES) return decodeText(bytes, position, length);
+  const slot = (7 * length + (bytes[position + length - 1] as number)) % RECENT_SLOTS;
+  const start = slot * SLOT_BYTES;
+  let difference = (recentBytes[start] as number) ^ length;
+  recentBytes[start] = length;
+  for (let index = 0; index < length; index++) {
+    const byte = bytes[position + index] as number;
+    difference |= (recentBytes[start + 1 + index] as number) ^ byte;
+    recentBytes[start + 1 + index] = byte;
+  }
+  if (difference !== 0) recentTexts[slot] = decodeText(bytes, position, length);
+  return recentTexts[slot] as string;
+}
+
+function decodeText(bytes: Buffer, position: number, length: number): string {
   if (length >= SHORT_STRING) return bytes.toString('utf8', position, position + length);
   let text = '';
   const end = position + length;
