@@ -3,7 +3,7 @@ import path from 'node:path';
 import process from 'node:process';
 import type { Plugin } from 'rolldown';
 import { entryFile, filesBelow, NODE_PARTS, SOURCE } from './files.ts';
-import { withBuiltins } from './rewrite.ts';
+import { withBuiltins, withErrorNumbers } from './rewrite.ts';
 import { buildSingleFiles } from './single-files.ts';
 import { buildSplitBundle } from './split-bundle.ts';
 
@@ -44,7 +44,8 @@ async function renderPages(): Promise<Pages> {
 }
 
 function rewrite(text: string, file: string, pages: Pages): string {
-  return file === PAGES ? text.replace('= {};', () => `= ${JSON.stringify(pages)};`) : withBuiltins(text);
+  if (file === PAGES) return text.replace('= {};', () => `= ${JSON.stringify(pages)};`);
+  return withErrorNumbers(withBuiltins(text));
 }
 
 function buildAllCommands(pages: Pages): Promise<string[]> {

@@ -1,7 +1,9 @@
 /** The changes that the build makes to source files before it bundles them. */
+import { ErrorCode } from '../../src/protocol/error-codes.ts';
 
 const BUILTIN_IMPORT = /^import (?!type )([^;']*) from '(node:[^']+)';$/gm;
 const DYNAMIC_BUILTIN_IMPORT = /(?<!typeof )\bimport\('(node:[^']+)'\)/g;
+const ERROR_CODE = /(?<![\w.])ErrorCode\.([A-Z_]+)\b/g;
 const ERROR_CLASS = /^(?:export )?(?:abstract )?class (\w+)(?:<.*>)? extends \w*(?:Error|Exception)\b.*?\{/gm;
 
 function builtin(name: string): string {
@@ -28,6 +30,13 @@ export function withBuiltins(text: string): string {
   return text
     .replace(BUILTIN_IMPORT, declarations)
     .replace(DYNAMIC_BUILTIN_IMPORT, (_, name) => `Promise.resolve(${builtin(name)})`);
+}
+
+/** Replaces error codes with their numbers. V8 keeps so large an object as a hash table, and a request reads it dozens of times. */
+export function withErrorNumbers(text: string): string {
+  return text.replace(ERROR_CODE, (code, name: keyof typeof ErrorCode) =>
+    name in ErrorCode ? `(${ErrorCode[name]})` : code,
+  );
 }
 
 /** Protects the names of error classes from a service's minifier. They appear in logs and in dead-letter headers. */
