@@ -5,6 +5,7 @@
  * A delayed fetch holds no record bytes, since each attempt reads only positions. It always unregisters from all of its
  * partitions when it ends.
  */
+import type { SmallSet } from '../../base/small-set.ts';
 import type { ChargedRequest } from '../../network/quotas/charged-work.ts';
 import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 
@@ -13,7 +14,7 @@ export const MIN_PREFETCH_WAIT_MS = 100;
 
 /** An event source that wakes delayed fetches, such as a partition or its appends. */
 export interface Wakeable {
-  readonly waiters: Set<Waiter>;
+  readonly waiters: SmallSet<Waiter>;
 }
 
 /** A delayed fetch, or the entry of a fetch session that represents one. */

@@ -4,6 +4,7 @@
  * thousands of partitions at least twice a second.
  */
 
+import { SmallSet } from '../../base/small-set.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { FINAL_EPOCH, INITIAL_EPOCH, nextSessionEpoch } from '../../protocol/session-epoch.ts';
 import { CachedPartition } from './cached-partition.ts';
@@ -31,6 +32,8 @@ export class FetchSessionCache {
   /** The number of sessions evicted to make room for another. */
   evictions = 0;
   readonly #sessions = new Map<number, FetchSession>();
+  /** The same sessions, the least recently used first. */
+  readonly #byUse = new SmallSet<FetchSession>();
   readonly #limits: FetchSessionLimits;
   readonly #randomInt: (limit: number) => number;
 
@@ -63,7 +66,8 @@ export class FetchSessionCache {
       return { errorCode: ErrorCode.NONE, session: null, incremental: false, entries: [] };
     }
     session.epoch = nextSessionEpoch(session.epoch);
-    this.#touch(session);
+    this.#byUse.delete(session);
+    this.#byUse.add(session);
     return contextOf(session, true);
   }
 
@@ -73,6 +77,7 @@ export class FetchSessionCache {
 
   close(session: FetchSession): void {
     this.#sessions.delete(session.id);
+    this.#byUse.delete(session);
     session.close();
   }
 
@@ -92,12 +97,13 @@ export class FetchSessionCache {
     const session = new FetchSession(this.#freeId(), request);
     session.update({ ...request, forgotten: [] }, nowMs);
     this.#sessions.set(session.id, session);
+    this.#byUse.add(session);
     return contextOf(session, false);
   }
 
   #makeRoom(forFollower: boolean, nowMs: number): boolean {
     if (this.#sessions.size < this.#limits.slots) return true;
-    const oldest = this.#sessions.values().next().value;
+    const oldest = this.#byUse.first;
     if (!oldest) return false;
     const isIdle = nowMs - oldest.lastUsedMs >= this.#limits.evictionMs;
     const evicted = isIdle ? oldest : forFollower ? this.#oldestOfConsumers() : undefined;
@@ -108,14 +114,8 @@ export class FetchSessionCache {
   }
 
   #oldestOfConsumers(): FetchSession | undefined {
-    for (const session of this.#sessions.values()) if (!session.isFollower) return session;
+    for (const session of this.#byUse) if (!session.isFollower) return session;
     return undefined;
-  }
-
-  /** The map is kept in order of use, so the first entry is the least recently used. */
-  #touch(session: FetchSession): void {
-    this.#sessions.delete(session.id);
-    this.#sessions.set(session.id, session);
   }
 
   #freeId(): number {

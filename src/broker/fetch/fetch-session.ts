@@ -3,7 +3,8 @@
  * each, so that requests and responses contain only changed partitions. It also knows which partitions are active, so
  * that a request reads only those (see `cached-partition.ts`).
  */
-import { getOrCreate } from '../../base/maps.ts';
+import { PartitionMap } from '../../base/partition-map.ts';
+import { SmallSet } from '../../base/small-set.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { CachedPartition, type FetchPartitionRequest } from './cached-partition.ts';
@@ -50,14 +51,14 @@ export class FetchSession implements Wakeable {
   readonly id: number;
   readonly byTopicId: boolean;
   /** The session's delayed fetch. */
-  readonly waiters = new Set<DelayedFetch>();
+  readonly waiters = new SmallSet<DelayedFetch>();
   /** The entries that are not idle. One that returns records moves to the end, so partitions are served fairly. */
-  readonly active = new Set<CachedPartition>();
+  readonly active = new SmallSet<CachedPartition>();
   reader: SessionReader;
   epoch = 1;
   requestCount = 0;
   lastUsedMs = 0;
-  readonly #partitions = new Map<string, CachedPartition>();
+  readonly #partitions = new PartitionMap<CachedPartition>();
 
   constructor(id: number, request: SessionRequest) {
     this.id = id;
@@ -83,7 +84,7 @@ export class FetchSession implements Wakeable {
     this.reader = reader;
     for (const request of partitions) this.#put(request);
     for (const topic of forgotten)
-      for (const partition of topic.partitions) this.#forget(this.#keyOf(topic, partition));
+      for (const partition of topic.partitions) this.#forget(this.#keyOf(topic), partition);
     this.requestCount++;
     this.lastUsedMs = nowMs;
   }
@@ -98,24 +99,28 @@ export class FetchSession implements Wakeable {
   }
 
   #put(request: FetchPartitionRequest): void {
-    const key = this.#keyOf(request, request.partition);
-    const entry = getOrCreate(this.#partitions, key, () => new CachedPartition(request, this));
+    const topic = this.#keyOf(request);
+    let entry = this.#partitions.get(topic, request.partition);
+    if (entry === undefined) {
+      entry = new CachedPartition(request, this);
+      this.#partitions.set(topic, request.partition, entry);
+    }
     entry.activate();
     // A follower that has discarded a response needs the log start offset again before it may join the ISR.
     if (this.isFollower && request.logStartOffset < entry.logStartOffset) entry.logStartOffset = -1;
     entry.request = request;
   }
 
-  #forget(key: string): void {
-    const entry = this.#partitions.get(key);
+  #forget(topic: string, partition: number): void {
+    const entry = this.#partitions.get(topic, partition);
     if (entry === undefined) return;
     entry.leaveSession();
-    this.#partitions.delete(key);
+    this.#partitions.delete(topic, partition);
     this.active.delete(entry);
   }
 
-  #keyOf({ topic, topicId }: Pick<FetchPartitionRequest, 'topic' | 'topicId'>, partition: number): string {
-    return `${this.byTopicId ? topicId : topic}:${partition}`;
+  #keyOf({ topic, topicId }: Pick<FetchPartitionRequest, 'topic' | 'topicId'>): string {
+    return this.byTopicId ? topicId : topic;
   }
 
   /**

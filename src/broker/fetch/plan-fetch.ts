@@ -137,7 +137,7 @@ export class FetchPlan {
     return this.#copiedBytes >= this.#limits.maxCopiedBytes;
   }
 
-  get #bytesLeft(): number {
+  #bytesLeft(): number {
     return this.isFull ? 0 : this.#limits.maxBytes - this.bytes;
   }
 
@@ -156,7 +156,7 @@ export class FetchPlan {
     }
     // In an incremental fetch, skip a partition whose state the client already knows.
     const isSkipped = this.#isIncremental && isUnchanged(entry, requester, this.#limits.arrivedMs);
-    if (!isSkipped) this.#add(this.#plan(entry, this.#bytesLeft));
+    if (!isSkipped) this.#add(this.#plan(entry, this.#bytesLeft()));
     entry.watch();
     // A delayed fetch may check its partitions several times, but only its first attempt counts as a request.
     if (entry.partition === null || this.#limits.arrivedMs === null) return;
@@ -175,7 +175,7 @@ export class FetchPlan {
     this.#remoteBytes = 0;
     for (const read of this.reads.splice(0)) {
       const size = read.records?.sizeInBytes ?? 0;
-      const bytesLeft = this.#bytesLeft;
+      const bytesLeft = this.#bytesLeft();
       const isValid = size === 0 || (size <= bytesLeft && isCurrent(read, this.#access.requester));
       this.#add(isValid ? read : this.#plan(read.entry, Math.min(size, bytesLeft)));
     }

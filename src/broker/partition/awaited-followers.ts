@@ -4,13 +4,14 @@
  * immediately, and later ones are delayed only briefly until the follower requests the partition. Kafka delays them for
  * the full replica.fetch.wait.max.ms.
  */
+import { SmallSet } from '../../base/small-set.ts';
 import type { DelayedFetch, Wakeable } from '../fetch/delayed-fetch.ts';
 
 /** The maximum wait for a fetch from an awaited follower. */
 export const AWAITED_WAIT_MS = 20;
 
 interface Parked extends Wakeable {
-  readonly waiters: Set<DelayedFetch>;
+  readonly waiters: SmallSet<DelayedFetch>;
   /** The partitions that wait for the follower. */
   readonly partitions: Set<object>;
 }
@@ -38,7 +39,7 @@ export class AwaitedFollowers {
   parked(brokerId: number): Parked {
     let parked = this.#byBroker.get(brokerId);
     if (!parked) {
-      parked = { waiters: new Set<DelayedFetch>(), partitions: new Set() };
+      parked = { waiters: new SmallSet<DelayedFetch>(), partitions: new Set() };
       this.#byBroker.set(brokerId, parked);
     }
     return parked;

@@ -7,6 +7,7 @@
  */
 
 import type { Logger } from '../../base/logger.ts';
+import { SmallSet } from '../../base/small-set.ts';
 import { RECOVERED, RECOVERING } from '../../metadata/image.ts';
 import { type AppendOrigin, CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
@@ -87,9 +88,9 @@ export class Partition implements Wakeable {
   /** `topic-partition`. */
   readonly name: string;
   /** Fetches, woken when the high watermark, the log start offset or the partition's state changes. */
-  readonly waiters = new Set<Waiter>();
+  readonly waiters = new SmallSet<Waiter>();
   /** Follower fetches, woken on every append, because followers read uncommitted records too. */
-  readonly appended: Wakeable = { waiters: new Set<Waiter>() };
+  readonly appended: Wakeable = { waiters: new SmallSet<Waiter>() };
   /** The topic's current settings, which can change while the partition is in use. */
   readonly settings: () => TopicSettings;
   /** The topic's metrics, set when the broker starts hosting the partition. */

@@ -32,7 +32,7 @@ export interface AppendRequest {
   /** Produce before version 7 may not carry zstd. */
   readonly allowZstd: boolean;
   /** Set for requests with a transactional id. Other requests may not append transactional batches. */
-  readonly origin?: AppendOrigin;
+  readonly origin?: AppendOrigin | undefined;
   readonly mode?: WriteMode;
   /** Set if the batch has already been validated under the topic's current configuration. */
   readonly validated?: ValidatedBatch | undefined;

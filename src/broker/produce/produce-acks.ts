@@ -1,4 +1,5 @@
 /** Waits until a Produce request's appends may be acknowledged: complete on this broker (acks=1), or committed (acks=-1). */
+import { SmallSet } from '../../base/small-set.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ProduceRequest } from '../../protocol/messages/produce.ts';
 import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
@@ -9,7 +10,7 @@ type Wait = (append: PendingAppend, settle: (errorCode: number) => void) => () =
 
 export class AckWait {
   readonly #request: ProduceRequest;
-  readonly #open = new Set<PendingAppend>();
+  readonly #open = new SmallSet<PendingAppend>();
   readonly #cancels: (() => void)[] = [];
   #ended: (() => void) | null = null;
   #timer: TimerHandle | null = null;

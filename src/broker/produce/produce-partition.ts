@@ -79,7 +79,7 @@ export function appendPartition(
       allowZstd,
       mode,
       validated: append.prevalidated?.validated(partition, records),
-      ...(admission && { origin: { ...CLIENT_ORIGIN, guard: admission.guard } }),
+      origin: admission && { ...CLIENT_ORIGIN, guard: admission.guard },
     });
   } catch (error) {
     if (error instanceof KafkaError) {

@@ -3,6 +3,7 @@
  * each is written immediately, because delaying it would gain nothing.
  */
 
+import { SmallSet } from '../../base/small-set.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { WriteMode } from '../../storage/log/log-writer.ts';
 import type { Partition } from '../partition/partition.ts';
@@ -28,7 +29,7 @@ export class WriteBatcher {
   #requests = 0;
   /** The number of turns in which even the first request joins a write batch. */
   #busyTurns = 0;
-  readonly #partitions = new Set<Partition>();
+  #partitions = new SmallSet<Partition>();
   #waiting: BatchedRequest[] = [];
 
   constructor(runtime: Pick<Runtime, 'clock' | 'timers'>) {
@@ -62,7 +63,7 @@ export class WriteBatcher {
     const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();
     for (const partition of this.#partitions) partition.writePending();
-    this.#partitions.clear();
+    this.#partitions = new SmallSet();
     const busyMs = (clock.monotonicMs() - startMs) / waiting.length;
     for (const request of waiting) request.turnEnded(busyMs);
   }

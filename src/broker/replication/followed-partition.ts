@@ -11,6 +11,8 @@ export class FollowedPartition {
   readonly topic: string;
   readonly topicId: Uuid;
   readonly id: number;
+  /** Identifies the partition in its fetch session. */
+  readonly key: string;
   /** The followed leader's epoch. It also changes when the same leader starts a new epoch. */
   leaderEpoch: number;
   /** The last requested offset. A response to any other request is stale. */
@@ -35,6 +37,7 @@ export class FollowedPartition {
     this.topic = partition.topic;
     this.topicId = partition.log.topicId;
     this.id = partition.id;
+    this.key = `${this.topicId}:${this.id}`;
     this.leaderEpoch = leaderEpoch;
   }
 

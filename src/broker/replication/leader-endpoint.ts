@@ -52,9 +52,12 @@ export class LeaderEndpoint {
     this.#client = new NetworkClient({ ...options, connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs });
   }
 
-  /** Opens the connection if necessary. Rejects if the broker is unreachable. */
+  get isOpen(): boolean {
+    return this.#link?.isOpen === true;
+  }
+
+  /** Rejects if the broker is unreachable. */
   async open(): Promise<void> {
-    if (this.#link?.isOpen) return;
     const { endpointOf, leaderId } = this.#options;
     const address = endpointOf(leaderId);
     if (address === undefined) throw new Error(`the metadata has no address for broker ${leaderId}`);

@@ -9,8 +9,8 @@
 import { backoffMs } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
 import { causeText } from '../../base/logger.ts';
+import { PartitionMap } from '../../base/partition-map.ts';
 import { RecentRate } from '../../base/recent-rate.ts';
-import type { Uuid } from '../../base/uuid.ts';
 import { FetchSessionHandler, type SessionFetch } from '../../network/client/fetch-session-handler.ts';
 import { reasonOf } from '../../network/client/link.ts';
 import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
@@ -101,8 +101,10 @@ interface PendingWork {
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions;
   readonly #logger: Logger;
-  readonly #session = new FetchSessionHandler<FollowedPartition>(({ topicId, id }) => sessionKey(topicId, id));
+  readonly #session = new FetchSessionHandler<FollowedPartition>(({ key }) => key);
   readonly #followed = new Map<Partition, FollowedPartition>();
+  /** The same partitions, as a response names them. */
+  readonly #byTopicId = new PartitionMap<FollowedPartition>();
   #isRunning = false;
   #stopped = false;
   /** The number of consecutive requests that got no response from the leader. */
@@ -148,6 +150,7 @@ export class ReplicaFetcher {
     const followed = known ?? new FollowedPartition(partition, leaderEpoch);
     followed.followEpoch(leaderEpoch);
     this.#followed.set(partition, followed);
+    this.#byTopicId.set(followed.topicId, followed.id, followed);
     if (this.#options.unwritten.has(followed.log)) this.#pausePartitions([followed], FIRST_BACKOFF_MS);
     else this.#admit(followed);
     if (this.#session.size > 0) this.#wake();
@@ -160,6 +163,9 @@ export class ReplicaFetcher {
     const followed = this.#followed.get(partition);
     if (followed === undefined) return;
     this.#followed.delete(partition);
+    if (this.#byTopicId.get(followed.topicId, followed.id) === followed) {
+      this.#byTopicId.delete(followed.topicId, followed.id);
+    }
     this.#session.drop(followed);
   }
 
@@ -217,7 +223,7 @@ export class ReplicaFetcher {
 
   async #round(): Promise<void> {
     const { leader } = this.#options;
-    await leader.open();
+    if (!leader.isOpen) await leader.open();
     if (this.#options.quota.isExceeded) this.#pauseThrottled();
     if (this.#hasDiscardedRecords) this.#pauseForDisks();
     if (this.#stopped || this.#session.size === 0) return;
@@ -278,8 +284,8 @@ export class ReplicaFetcher {
       truncated: [],
     };
     const slices = visitPartitions(this.#options.runtime, response, (topicId, data) => {
-      const followed = this.#session.find(sessionKey(topicId, data.partitionIndex));
-      if (followed?.matchesLastRequest) this.#takePartition(followed, data, after);
+      const followed = this.#byTopicId.get(topicId, data.partitionIndex);
+      if (followed?.matchesLastRequest && this.#isInSession(followed)) this.#takePartition(followed, data, after);
     });
     for (const turn of slices) await turn;
     await this.#finish(after);
@@ -320,7 +326,7 @@ export class ReplicaFetcher {
       this.#followed.get(partition) === followed &&
       followed.leaderEpoch === leaderEpoch &&
       followed.requestCount === requestCount &&
-      this.#session.find(sessionKey(followed.topicId, followed.id)) === undefined;
+      this.#session.find(followed.key) === undefined;
     const restart = (start: RemoteStart): void => {
       this.#options.unwritten.add(followed.log);
       followed.log.restartAfterRemote(start);
@@ -383,7 +389,7 @@ export class ReplicaFetcher {
   }
 
   #isInSession(followed: FollowedPartition): boolean {
-    return this.#session.find(sessionKey(followed.topicId, followed.id)) === followed;
+    return this.#session.find(followed.key) === followed;
   }
 
   #takeRecords(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
@@ -495,14 +501,14 @@ export class ReplicaFetcher {
 
   /** While the quota is exceeded, pauses throttled replicas that are catching up. In-sync replicas continue. */
   #pauseThrottled(): void {
-    const held = [...this.#session.members()].filter((followed) => followed.lag !== 0 && isThrottled(followed));
+    const held = this.#session.members().filter((followed) => followed.lag !== 0 && isThrottled(followed));
     if (held.length > 0) this.#pausePartitions(held, THROTTLED_MS);
   }
 
   /** Stops asking for records that a slow disk has no room for. */
   #pauseForDisks(): void {
     this.#hasDiscardedRecords = false;
-    const held = [...this.#session.members()].filter(({ log }) => log.pausesReplication);
+    const held = this.#session.members().filter(({ log }) => log.pausesReplication);
     for (const followed of held) this.#session.drop(followed);
     if (held.length > 0) void this.#resumeWhenDiskHasRoom(held);
   }
@@ -594,10 +600,6 @@ export class ReplicaFetcher {
     if (isExpected) this.#logger.info(line);
     else this.#logger.error(line);
   }
-}
-
-function sessionKey(topicId: Uuid, partition: number): string {
-  return `${topicId}:${partition}`;
 }
 
 function isThrottled({ partition }: FollowedPartition): boolean {

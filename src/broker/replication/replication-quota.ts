@@ -41,9 +41,7 @@ export class ReplicationQuota {
 
   /** The measured rate is above the limit. */
   get isExceeded(): boolean {
-    const limit = this.#options.limit();
-    if (limit >= Number.MAX_SAFE_INTEGER) return false;
-    return this.bytesPerSecond > limit;
+    return this.#samples.length > 0 && this.bytesPerSecond > this.#options.limit();
   }
 
   get bytesPerSecond(): number {

@@ -6,6 +6,7 @@
  * coordinator's state.
  */
 
+import { SmallSet } from '../../base/small-set.ts';
 import type { SharePartitionKey, SharePersister, ShareStateBatch } from '../../coordinator/share/persister.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -46,7 +47,7 @@ export class SharePartition implements Wakeable {
   /** The partition's key in the maps of a session. */
   readonly sessionKey: string;
   readonly leaderEpoch: number;
-  readonly waiters = new Set<Waiter>();
+  readonly waiters = new SmallSet<Waiter>();
   readonly #options: SharePartitionOptions;
   readonly #writer = new StateWriter((batches) => this.#write(batches));
   #inFlight: InFlight | null = null;

@@ -5,6 +5,7 @@
  * If a request may have been lost, the session ends: the next request lists all partitions, and the broker drops the
  * old session.
  */
+import { SmallSet } from '../../base/small-set.ts';
 import { FINAL_EPOCH, INITIAL_EPOCH, nextSessionEpoch } from '../../protocol/session-epoch.ts';
 
 export interface SessionFetch<Member> {
@@ -20,8 +21,10 @@ export class FetchSessionHandler<Member> {
   readonly #keyOf: (member: Member) => string;
   #sessionId = 0;
   #epoch = INITIAL_EPOCH;
-  readonly #members = new Map<string, Member>();
-  #moved = new Set<Member>();
+  /** `turn` orders a full request. Deleting and adding a key instead would leave garbage in old space. */
+  readonly #members = new Map<string, { member: Member; turn: number }>();
+  #turns = 0;
+  #moved = new SmallSet<Member>();
   /** Members that are still in the broker's session and must be listed as forgotten. */
   readonly #forgotten = new Map<string, Member>();
 
@@ -33,9 +36,10 @@ export class FetchSessionHandler<Member> {
     return this.#members.size;
   }
 
-  /** The members must not change during the iteration. */
-  members(): IterableIterator<Member> {
-    return this.#members.values();
+  /** Returns the members in the order of their last change. */
+  members(): Member[] {
+    const entries = [...this.#members.values()].sort((a, b) => a.turn - b.turn);
+    return entries.map(({ member }) => member);
   }
 
   /** Whether any member was added or changed since the last request. */
@@ -44,7 +48,7 @@ export class FetchSessionHandler<Member> {
   }
 
   find(key: string): Member | undefined {
-    return this.#members.get(key);
+    return this.#members.get(key)?.member;
   }
 
   /**
@@ -55,9 +59,12 @@ export class FetchSessionHandler<Member> {
   put(member: Member): void {
     const key = this.#keyOf(member);
     const known = this.#members.get(key);
-    if (known !== undefined && known !== member) this.#moved.delete(known);
-    if (known !== undefined) this.#members.delete(key);
-    this.#members.set(key, member);
+    if (known === undefined) this.#members.set(key, { member, turn: this.#turns++ });
+    else {
+      if (known.member !== member) this.#moved.delete(known.member);
+      known.member = member;
+      known.turn = this.#turns++;
+    }
     // The broker adds a request's partitions before it removes the forgotten ones, so a partition must not be in both
     // lists.
     this.#forgotten.delete(key);
@@ -66,7 +73,7 @@ export class FetchSessionHandler<Member> {
 
   drop(member: Member): void {
     const key = this.#keyOf(member);
-    if (this.#members.get(key) !== member) return;
+    if (this.find(key) !== member) return;
     this.#members.delete(key);
     this.#moved.delete(member);
     // Forget the member even if the session's first request is still in flight, because the broker will know it
@@ -77,19 +84,20 @@ export class FetchSessionHandler<Member> {
   /** Makes the session hold exactly `wanted`. Members for which `isSame` is true are not sent again. */
   replaceAll(wanted: readonly Member[], isSame: (known: Member, wanted: Member) => boolean): void {
     const keys = new Set(wanted.map(this.#keyOf));
-    for (const [key, member] of [...this.#members]) if (!keys.has(key)) this.drop(member);
+    for (const [key, { member }] of [...this.#members]) if (!keys.has(key)) this.drop(member);
     for (const member of wanted) {
-      const known = this.#members.get(this.#keyOf(member));
+      const known = this.find(this.#keyOf(member));
       if (known === undefined || !isSame(known, member)) this.put(member);
     }
   }
 
   next(): SessionFetch<Member> {
     const isFull = this.#epoch === INITIAL_EPOCH;
-    const members = isFull ? [...this.#members.values()] : [...this.#moved];
+    const members = isFull ? this.members() : this.#moved.toArray();
     const forgotten = isFull ? [] : [...this.#forgotten.values()];
-    this.#moved = new Set();
-    this.#forgotten.clear();
+    this.#moved = new SmallSet();
+    // Even an empty map allocates a new table when it is cleared.
+    if (this.#forgotten.size > 0) this.#forgotten.clear();
     return { sessionId: this.#sessionId, sessionEpoch: this.#epoch, members, forgotten };
   }
 

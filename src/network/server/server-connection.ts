@@ -8,6 +8,7 @@
 
 import { causeText } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
+import { SmallSet } from '../../base/small-set.ts';
 import type { FrameTarget } from '../../protocol/frames.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
@@ -77,7 +78,7 @@ export class ServerConnection implements DispatchOrigin {
   readonly #dispatcher: Dispatcher;
   readonly #shared: ConnectionShared;
   readonly #pipeline: RequestPipeline;
-  readonly #whenClosed = new Set<() => void>();
+  readonly #whenClosed = new SmallSet<() => void>();
   readonly #done = (request: ServerRequest, outcome: Outcome): void => this.#finishLater(request, outcome);
   /** From the latest request. Undefined before the first one. */
   #sentClientId: string | null | undefined;
@@ -558,9 +559,10 @@ export class ServerConnection implements DispatchOrigin {
     this.intake.releaseLarge();
     this.#dropUnstarted();
     this.#pipeline.dropStarted();
-    const listeners = [...this.#whenClosed];
-    this.#whenClosed.clear();
-    for (const run of listeners) run();
+    for (const run of this.#whenClosed) {
+      this.#whenClosed.delete(run);
+      run();
+    }
     this.#leaveApplication();
     this.#shared.closed(this);
   }

@@ -97,6 +97,8 @@ export class SocketBuffer {
   #deniedBytes = 0;
   /** What the peer may still send on the strength of the size before the buffer was shrunk. */
   #offeredBytes = 0;
+  /** The limit on unsent bytes that was last given to the kernel. */
+  #unsentLimitBytes = 0;
   #isIdle = false;
 
   constructor(socket: Socket, direction: Direction, ofProcess: SocketShare) {
@@ -160,7 +162,8 @@ export class SocketBuffer {
     const memory = socketMemory(descriptor);
     if (memory === null) return 0;
     if (this.#direction === 'send') {
-      limitUnsentBytes(descriptor, allowedBytes);
+      if (allowedBytes !== this.#unsentLimitBytes) limitUnsentBytes(descriptor, allowedBytes);
+      this.#unsentLimitBytes = allowedBytes;
       return Math.max(allowedBytes, memory.queuedBytes);
     }
     const sizeBytes = this.#limitReceiveBuffer(descriptor, memory.receiveBufferBytes, allowedBytes);

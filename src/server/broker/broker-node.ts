@@ -432,7 +432,7 @@ export class BrokerNode {
       runtime,
       logger: logger.named('kafka.server.KafkaApis'),
     });
-    return {
+    const services: BrokerServices = {
       nodeId: config.nodeId,
       clusterId,
       get config() {
@@ -490,6 +490,8 @@ export class BrokerNode {
       autoCreateTopics: (names, client) =>
         this.#topicCreation.create(names, this.#options.authorization.isEnforced ? client : null),
     };
+    // V8 keeps a literal with getters as a hash table, but not this copy. Each request reads a dozen of its properties.
+    return Object.create(Object.prototype, Object.getOwnPropertyDescriptors(services));
   }
 
   readonly #assignDirectory = (topicId: Uuid, partition: number, directoryId: Uuid): void => {
