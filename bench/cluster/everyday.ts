@@ -2,7 +2,7 @@
  * Measures a load that is typical of production: keyed records at a modest rate, three replicas, acks=all and a consumer
  * group. Nearly every record is a batch of its own, so the cost is in requests and wake-ups, not in bytes.
  */
-import { COST, percentile } from '../harness/rows.ts';
+import { COST, leadOf, percentile } from '../harness/rows.ts';
 import type { ClusterLoad } from './loads.ts';
 import { OWN_CLUSTER, openTopic, withCores } from './steady-clients.ts';
 
@@ -16,7 +16,7 @@ const WINDOWS = 3;
 export const everydayLoad: ClusterLoad = {
   ...OWN_CLUSTER,
   rows: [
-    { key: 'everyday-cpu', title: '2,000 records/s, 100 partitions, RF=3, CPU µs per record', ...COST, digits: 0 },
+    { key: 'everyday-cpu', title: '2,000 records/s, 100 partitions, RF=3, CPU µs per record', ...leadOf(2), digits: 0 },
     { key: 'everyday-p50', title: '  end to end, p50, ms', ...COST },
     { key: 'everyday-p99', title: '  p99, ms', ...COST },
   ],

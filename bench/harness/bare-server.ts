@@ -19,7 +19,7 @@ import type { Session, SharedLoad } from './session.ts';
 /** A process that accepts Produce requests. */
 export type Server = Pick<Broker, 'pid' | 'port' | 'cpuSeconds'>;
 
-/** Adds a row with the figure that `measure` returns for the bare server, which runs directly after each run of kts. */
+/** Adds a row with the figure that `measure` returns for the bare server. */
 export function besideBareServer(
   load: SharedLoad,
   key: string,
@@ -27,10 +27,8 @@ export function besideBareServer(
 ): SharedLoad {
   return {
     rows: [...load.rows, { ...COST, key, title: '  a bare Node.js server' }],
-    run: async (broker, session) => {
-      const readings = await load.run(broker, session);
-      return broker.name === 'kts' ? { ...readings, [key]: await measureWarm(session, measure) } : readings;
-    },
+    run: load.run,
+    baseline: async (session) => ({ [key]: await measureWarm(session, measure) }),
   };
 }
 
@@ -41,7 +39,8 @@ async function measureWarm(
   const { directory, scale } = session.settings;
   const child = fork(import.meta.filename, [directory]);
   try {
-    const [port] = await once(child, 'message');
+    const [port] = await Promise.race([once(child, 'message'), once(child, 'exit').then(() => [])]);
+    if (port === undefined) throw new Error('the bare server exited before it listened');
     const pid = child.pid as number;
     const server = { pid, port, cpuSeconds: () => cpuSeconds(pid) };
     await measure(server, session);

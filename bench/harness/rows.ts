@@ -25,7 +25,7 @@ export const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
 
 /** Like `COST`, for a row in which Kafka must need at least `factor` times as much as kts. */
 export function leadOf(factor: number): Omit<Row, 'key' | 'title'> {
-  return { ...COST, must: { ratio: 1 / factor } };
+  return { ...COST, must: { ratio: Number((1 / factor).toFixed(3)) } };
 }
 
 /** All runs of one row, in the order in which they were made. */

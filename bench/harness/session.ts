@@ -36,6 +36,8 @@ export type Readings = Readonly<Record<string, number>>;
 export interface SharedLoad {
   readonly rows: readonly Row[];
   readonly run: (broker: Broker, session: Session) => Promise<Readings>;
+  /** Measures something else for comparison, directly after each run of kts that counts. */
+  readonly baseline?: (session: Session) => Promise<Readings>;
 }
 
 const IDLE_MS = 3000;
@@ -177,6 +179,7 @@ export class Session {
       for (const broker of round % 2 === 0 ? brokers : [...brokers].reverse()) {
         const result = await run(broker, `run ${round}`);
         if (result !== null) this.record(broker.name, result.readings);
+        if (broker.name === 'kts' && load.baseline !== undefined) this.record('kts', await load.baseline(this));
       }
     }
     this.report(load.rows);

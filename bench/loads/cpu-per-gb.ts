@@ -48,7 +48,7 @@ function rowsOf(key: string, what: string): Row[] {
     { ...(lead === undefined ? COST : leadOf(lead)), key: `${key}-cpu`, title: `${what}, broker CPU seconds per GB` },
     { ...COST, key: `${key}-loop`, title: '  event-loop CPU seconds per GB' },
     { ...RATE, key: `${key}-ceiling`, title: '  MB/s that would saturate the event loop' },
-    { ...RATE, key: `${key}-rate`, title: '  measured MB/s' },
+    { ...RATE, key: `${key}-rate`, title: '  measured MB/s', ...(lead === undefined ? {} : { must: { ratio: 1 } }) },
   ];
 }
 

@@ -9,7 +9,7 @@ const MAX_ARRAY_LENGTH = 64;
 /** Keeps the order of insertion. */
 export class SmallSet<T> implements Iterable<T> {
   #array: T[] = [];
-  /** Replaces the array from the time that it is full until the set is empty. */
+  /** Replaces the array once that exceeds `MAX_ARRAY_LENGTH`, until the last member is deleted. */
   #set: Set<T> | null = null;
 
   get size(): number {
@@ -32,7 +32,7 @@ export class SmallSet<T> implements Iterable<T> {
     }
   }
 
-  /** Reports whether it was a member. */
+  /** Reports whether `member` was in the set. */
   delete(member: T): boolean {
     if (this.#set !== null) {
       const wasMember = this.#set.delete(member);

@@ -313,7 +313,7 @@ export function parseVersions(text: VersionText): VersionRange | null {
   return { min: Number(text), max: Number(text) };
 }
 
-/** Each frame's header depends on a range, and the schemas have only a few dozen different ones. */
+/** Caches the few dozen ranges that the schemas use, because each frame's header version is looked up in one. */
 const PARSED_VERSIONS = new Map<VersionText, VersionRange | null>();
 
 export function inVersions(text: VersionText, version: number): boolean {

@@ -56,7 +56,7 @@ export class LeaderEndpoint {
     return this.#link?.isOpen === true;
   }
 
-  /** Rejects if the broker is unreachable. */
+  /** Opens the connection, which must not be open. Rejects if the broker is unreachable. */
   async open(): Promise<void> {
     const { endpointOf, leaderId } = this.#options;
     const address = endpointOf(leaderId);

@@ -103,7 +103,7 @@ export class ReplicaFetcher {
   readonly #logger: Logger;
   readonly #session = new FetchSessionHandler<FollowedPartition>(({ key }) => key);
   readonly #followed = new Map<Partition, FollowedPartition>();
-  /** The same partitions, as a response names them. */
+  /** The same partitions, by topic id and partition index. */
   readonly #byTopicId = new PartitionMap<FollowedPartition>();
   #isRunning = false;
   #stopped = false;

@@ -21,9 +21,9 @@ export class FetchSessionHandler<Member> {
   readonly #keyOf: (member: Member) => string;
   #sessionId = 0;
   #epoch = INITIAL_EPOCH;
-  /** `turn` orders a full request. Deleting and adding a key instead would leave garbage in old space. */
-  readonly #members = new Map<string, { member: Member; turn: number }>();
-  #turns = 0;
+  /** A full request lists the members by `sequence`. Moving a key to the end instead would leave garbage in old space. */
+  readonly #members = new Map<string, { member: Member; sequence: number }>();
+  #nextSequence = 0;
   #moved = new SmallSet<Member>();
   /** Members that are still in the broker's session and must be listed as forgotten. */
   readonly #forgotten = new Map<string, Member>();
@@ -38,7 +38,7 @@ export class FetchSessionHandler<Member> {
 
   /** Returns the members in the order of their last change. */
   members(): Member[] {
-    const entries = [...this.#members.values()].sort((a, b) => a.turn - b.turn);
+    const entries = [...this.#members.values()].sort((a, b) => a.sequence - b.sequence);
     return entries.map(({ member }) => member);
   }
 
@@ -59,11 +59,11 @@ export class FetchSessionHandler<Member> {
   put(member: Member): void {
     const key = this.#keyOf(member);
     const known = this.#members.get(key);
-    if (known === undefined) this.#members.set(key, { member, turn: this.#turns++ });
+    if (known === undefined) this.#members.set(key, { member, sequence: this.#nextSequence++ });
     else {
       if (known.member !== member) this.#moved.delete(known.member);
       known.member = member;
-      known.turn = this.#turns++;
+      known.sequence = this.#nextSequence++;
     }
     // The broker adds a request's partitions before it removes the forgotten ones, so a partition must not be in both
     // lists.

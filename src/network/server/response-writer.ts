@@ -28,9 +28,9 @@ export interface ResponseWriterShared {
   readonly listings: Pick<ListingMemory, 'admit' | 'sent'>;
   /** Null if all records are copied. */
   readonly zeroCopy: ZeroCopy | null;
-  /** Bytes of all but the smallest responses that sockets have not taken yet. */
+  /** The bytes that sockets have not taken yet, of responses above `MAX_UNPOOLED_BYTES`. */
   responseBytes: number;
-  /** The number of those responses that send records from where they are. */
+  /** The number of unsent responses that send records from where they are. */
   splitResponses: number;
 }
 

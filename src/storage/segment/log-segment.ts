@@ -296,8 +296,8 @@ export class LogSegment {
   }
 
   /**
-   * Finds the batch that contains `offset`, or else the next one. If it returns true, the batch is in `found`. Unless the
-   * offset `isRecent`, and so cannot have left the page cache, the batch's header is read and checked.
+   * Finds the batch that contains `offset`, or else the next one. If it returns true, the batch is in `found`. If the offset
+   * `isRecent`, and so cannot have left the page cache, the last few batches are found without reading their headers.
    */
   locate(offset: number, isRecent = false): boolean {
     if (isRecent && this.#tail?.locate(offset)) return true;
