@@ -4,8 +4,8 @@ import { fc } from '../support/fast-check.ts';
 
 const change = fc.tuple(fc.constantFrom('a', 'a:1', ''), fc.constantFrom(-1, 0, 1, 2 ** 31 - 1), fc.option(fc.nat()));
 
-it('behaves like a Map with joined keys', () => {
-  fc.assert(
+it('behaves like a Map with joined keys', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { size: 'medium' }), (changes) => {
       const map = new PartitionMap<number>();
       const model = new Map<string, number>();

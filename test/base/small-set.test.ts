@@ -5,8 +5,8 @@ import { fc } from '../support/fast-check.ts';
 // Runs of members take the set beyond the size of its array, and back to being empty.
 const change = fc.record({ adds: fc.boolean(), first: fc.nat(40), count: fc.nat(150) });
 
-it('behaves like a Set at every size', () => {
-  fc.assert(
+it('behaves like a Set at every size', async () => {
+  await fc.assert(
     fc.property(fc.array(change), (changes) => {
       const [small, model] = [new SmallSet<number>(), new Set<number>()];
       for (const { adds, first, count } of [...changes, { adds: false, first: 0, count: 200 }, ...changes]) {

@@ -8,8 +8,8 @@ const text = fc
   .tuple(fc.constantFrom(0, 1, 2, 14, 61, 62, 63, 64), fc.array(byte, { maxLength: 3 }))
   .map(([padding, start]) => Buffer.from([...start, ...Buffer.alloc(padding, 'a')]));
 
-it('decodes each string, whichever were decoded before it', () => {
-  fc.assert(
+it('decodes each string, whichever were decoded before it', async () => {
+  await fc.assert(
     fc.property(fc.array(text, { size: 'medium' }), (texts) => {
       const decoded = texts.map((bytes) => readText(Buffer.concat([Buffer.of(1), bytes]), 1, bytes.length));
       expect(decoded).toEqual(texts.map((bytes) => bytes.toString()));

@@ -28,7 +28,7 @@ it('finds recent batches without reading the file, and checks older ones', () =>
   expect(reads).toHaveBeenCalled();
 });
 
-it('returns the same bytes as a search in the file, also after truncations and rolls', () => {
+it('returns the same bytes as a search in the file, also after truncations and rolls', async () => {
   const step = fc.record({
     records: fc.integer({ min: 1, max: 4 }),
     cut: fc.nat(39),
@@ -49,5 +49,5 @@ it('returns the same bytes as a search in the file, also after truncations and r
       }
     }
   });
-  fc.assert(property, { numRuns: 4 });
+  await fc.assert(property, { numRuns: 4 });
 });
