@@ -14,7 +14,8 @@ type Pages = Readonly<Record<string, string>>;
  * only other commands use. That saves about a tenth of their time, and adds about 1 MB per group to the package.
  */
 const QUICK: Readonly<Record<string, readonly string[]>> = {
-  admin: ['topics', 'consumer-groups', 'configs', 'groups', 'get-offsets', 'ready', 'storage'],
+  topics: ['topics'],
+  admin: ['consumer-groups', 'configs', 'groups', 'get-offsets', 'ready', 'storage'],
   console: ['console-producer', 'console-consumer'],
 };
 /** These workers run the same code as `kts ui`, `kts schema-registry` and `kts connect`, so they share its chunks. */
@@ -100,7 +101,6 @@ function buildQuickGroup(group: string, names: readonly string[], allPages: Page
     chunkPrefix: `quick/${group}/`,
     frequent: names.map((name) => [idOf(name)]),
     rewrite: (text, file) => (file === TABLE ? withoutCommands(text) : rewrite(trim(text, file), file, pages)),
-    define: { __KTS_QUICK__: 'true' },
     plugins: [entries],
   });
 }

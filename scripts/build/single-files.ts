@@ -32,7 +32,7 @@ export async function buildSingleFiles(options: BuildOptions, rewrite: (text: st
     minifySyntax: true,
     logLevel: 'warning',
     ...options,
-    define: { __KTS_BUILT__: 'true', __KTS_QUICK__: 'undefined', ...options.define },
+    define: { __KTS_BUILT__: 'true', ...options.define },
     plugins: [...(options.plugins ?? []), rewriting],
     write: false,
     metafile: true,

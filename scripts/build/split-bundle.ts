@@ -80,7 +80,7 @@ export async function buildSplitBundle(bundle: SplitBundle): Promise<string[]> {
     onLog: (level, log, report) => (log.code === 'INEFFECTIVE_DYNAMIC_IMPORT' ? undefined : report(level, log)),
     external: (id) => !id.startsWith('.') && !isFile(id),
     preserveEntrySignatures: 'allow-extension',
-    transform: { define: { __KTS_BUILT__: 'true', __KTS_QUICK__: 'undefined', ...bundle.define } },
+    transform: { define: { __KTS_BUILT__: 'true', ...bundle.define } },
     plugins: [...(bundle.plugins ?? []), plugin],
   });
   const { output } = await build.generate({

@@ -383,12 +383,29 @@ function withCommonOptions({ options, word }: Pick<ToolOptions, 'options' | 'wor
   return withShortOptions([...named, ...all, ...[DEBUG].filter(isFree)]);
 }
 
+/** The common options are added on first use, because a bundle holds the tables of several commands. */
 export function tool(table: ToolOptions): ToolTable {
-  const subcommands = (table.subcommands ?? []).map((sub) => ({ ...sub, options: withCommonOptions(sub) }));
+  let options: OptionRow[] | undefined;
+  let subcommands: Subcommand[] | undefined;
+  return {
+    ...table,
+    word: table.word,
+    get options() {
+      options ??= topLevelOptions(table);
+      return options;
+    },
+    get subcommands() {
+      subcommands ??= (table.subcommands ?? []).map((sub) => ({ ...sub, options: withCommonOptions(sub) }));
+      return subcommands;
+    },
+  };
+}
+
+function topLevelOptions(table: ToolOptions): OptionRow[] {
   // The --bootstrap-server of `kts profile` is a value to store, not a cluster to connect to.
   const options = withCommonOptions(table, table.name !== 'profile');
   if (!options.some(({ names }) => names[0] === '--version')) options.push(common(VERSION));
-  return { ...table, options, subcommands, word: table.word };
+  return options;
 }
 
 export const BOOTSTRAP = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to', { required: true });
