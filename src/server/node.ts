@@ -44,6 +44,9 @@ import { loadNodeIdentity, lockDirectory, type NodeIdentity } from './node-ident
 import { QuorumNode } from './quorum/quorum-node.ts';
 import { checkStoredState } from './stored-state/check-stored-state.ts';
 
+/** Loading the native checksum takes milliseconds, so the clients that have waited for the start are served first. */
+const NATIVE_CRC_DELAY_MS = 100;
+
 /** How long in-flight requests get to complete when the node stops. */
 const CLOSE_GRACE_MS = 5_000;
 
@@ -248,6 +251,7 @@ class Node implements RunningNode {
     this.#gate.open();
     this.#logStarted();
     this.#loadRest().catch((error: unknown) => this.#fail(error));
+    runtime.timers.after(NATIVE_CRC_DELAY_MS, useNativeCrc, { unref: true });
   }
 
   /** A node whose only controller is on the loopback address starts without the cost of this check. */
@@ -460,7 +464,6 @@ class Node implements RunningNode {
    */
   #loadRest(): Promise<void> {
     this.#restLoaded ??= (async () => {
-      useNativeCrc();
       await this.#loadController();
       if (this.#broker === null) return;
       for await (const rows of this.#broker.loadRemainingRows()) this.#addBrokerRows(rows);

@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { getOrCreate } from '../../base/maps.ts';
 import { applyChanges } from '../files/file-changes.ts';
 import { makeDirectories } from '../files/make-directories.ts';
@@ -230,21 +231,16 @@ function isMissing(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR';
 }
 
+/** Does without `fs.promises`, whose loading would delay the start of a node. */
 async function replaceInPool(path: string, content: Uint8Array | string): Promise<void> {
   const temporary = `${path}.tmp`;
-  const file = await fs.promises.open(temporary, 'w');
+  await promisify(fs.writeFile)(temporary, content, { flush: true });
+  await promisify(fs.rename)(temporary, path);
+  const directory = await promisify(fs.open)(dirname(path), 'r');
   try {
-    await file.writeFile(content);
-    await file.sync();
+    await promisify(fs.fsync)(directory);
   } finally {
-    await file.close();
-  }
-  await fs.promises.rename(temporary, path);
-  const directory = await fs.promises.open(dirname(path), 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
+    await promisify(fs.close)(directory);
   }
 }
 

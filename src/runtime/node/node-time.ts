@@ -4,22 +4,25 @@ import { tryOr } from '../../base/try-or.ts';
 import { cryptoModule } from '../modules/builtin-modules.ts';
 import type { Clock, Random } from '../runtime.ts';
 
-/** Set by the build for short commands. */
-declare const __KTS_QUICK__: boolean | undefined;
-
+/** `uptime` is slower than `performance.now`, but loading that costs as much as this many calls lose. */
+let uptimeCallsLeft = 10_000;
 /** Taken from its module, because fake timers replace the global `performance` with one that stands still. */
 let realPerformance: { now(): number } | undefined;
+let performanceOriginMs = 0;
+
+function monotonicMs(): number {
+  if (realPerformance !== undefined) return performanceOriginMs + realPerformance.now();
+  if (--uptimeCallsLeft > 0) return process.uptime() * 1000;
+  realPerformance = process.getBuiltinModule('node:perf_hooks').performance;
+  // In this order, the change of clocks can only make the time step forward.
+  const sinceOriginMs = realPerformance.now();
+  const nowMs = process.uptime() * 1000;
+  performanceOriginMs = nowMs - sinceOriginMs;
+  return nowMs;
+}
 
 /** The wall clock follows `Date`, so that a test that sets the system time also sets record timestamps. */
-export const nodeClock: Clock = {
-  nowMs: () => Date.now(),
-  monotonicMs: () => {
-    // A call of `uptime` is slower, but loading perf_hooks would add several percent to a short command.
-    if (typeof __KTS_QUICK__ !== 'undefined') return process.uptime() * 1000;
-    realPerformance ??= process.getBuiltinModule('node:perf_hooks').performance;
-    return realPerformance.now();
-  },
-};
+export const nodeClock: Clock = { nowMs: () => Date.now(), monotonicMs };
 
 /** Null if there is no random device (Windows), in which case crypto is loaded instead. */
 let device: number | null | undefined;
