@@ -9,6 +9,8 @@ import type { Clock, Timers } from '../../runtime/runtime.ts';
 
 /** A write to the page cache takes about 0.2 ms per megabyte. Linux pauses a throttled writer for at least 10 ms. */
 const SLOW_WRITE_MS = 10;
+/** A write that only waits for a CPU does not take this long. */
+const LONG_WRITE_MS = 100;
 /** The disk is slow once slow writes have taken this long in total within one window. */
 const STALL_BUDGET_MS = 250;
 const WINDOW_MS = 1000;
@@ -33,6 +35,8 @@ export const MAX_QUEUED_BYTES = 128 * 1024 * 1024;
 export class DiskMonitor {
   readonly directory: string;
   isSlow = false;
+  /** The monotonic time of the last write that has clearly waited for the disk. */
+  lastLongWriteMs: number = Number.NEGATIVE_INFINITY;
   /** The bytes of the appends that threads have not written yet. */
   queuedBytes = 0;
   /** Appends fail beyond this. */
@@ -183,6 +187,7 @@ export class DiskMonitor {
   #recordSlowWrite(tookMs: number): void {
     const nowMs = this.#clock.monotonicMs();
     this.#lastSlowMs = nowMs;
+    if (tookMs >= LONG_WRITE_MS) this.lastLongWriteMs = nowMs;
     if (this.isSlow) {
       this.#extendPeriod(nowMs);
       return;

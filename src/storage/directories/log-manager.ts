@@ -354,7 +354,7 @@ export class LogManager {
     const { files, clock, timers, random, logger, setAsideLimits: limits } = this.#options;
     const space = new SpaceGuard(files, directory.path, this.#logger);
     const stepBytes = files.writeBackBytes?.() ?? null;
-    const services = { clock, timers, logger: this.#logger };
+    const services = { clock, timers, logger: this.#logger, disk: directory.disk };
     return {
       directory: directory.path,
       files,

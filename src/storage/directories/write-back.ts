@@ -8,11 +8,18 @@
 import type { Logger } from '../../base/logger.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { PooledFile } from '../file-pool.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
 
 /** The pause between two passes over the files that have grown. */
 const PASS_DELAY_MS = 50;
 /** A faster burst stays in the page cache and is written afterwards, so that write-back does not slow it down. */
 const MAX_STEPS_PER_PASS = 64;
+/**
+ * Write-back that fills the disk's queue can itself block appends: ext4 locks a file while it reads the bitmaps for its new
+ * blocks. So after a long write, passes are smaller for a while.
+ */
+const GENTLE_STEPS_PER_PASS = 16;
+const GENTLE_MS = 60_000;
 /** The kernel writes this many steps per second without a stall, so a quieter directory needs no thread. */
 const KERNEL_STEPS_PER_SECOND = 4;
 /** Write-back starts early once the directory is this many steps ahead of that rate. */
@@ -35,7 +42,10 @@ interface DirtyRange {
   readonly end: number;
 }
 
-type Services = Pick<Runtime, 'clock' | 'timers'> & { readonly logger: Logger };
+type Services = Pick<Runtime, 'clock' | 'timers'> & {
+  readonly logger: Logger;
+  readonly disk: Pick<DiskMonitor, 'lastLongWriteMs'>;
+};
 
 export class WriteBack {
   readonly #services: Services;
@@ -98,7 +108,9 @@ export class WriteBack {
   /** Returns the ranges for one pass. The rest of a range that does not fit waits after those of the other files. */
   #takeRanges(): DirtyRange[] {
     const taken: DirtyRange[] = [];
-    let bytesLeft = MAX_STEPS_PER_PASS * this.#stepBytes;
+    const { clock, disk } = this.#services;
+    const isGentle = clock.monotonicMs() - disk.lastLongWriteMs < GENTLE_MS;
+    let bytesLeft = (isGentle ? GENTLE_STEPS_PER_PASS : MAX_STEPS_PER_PASS) * this.#stepBytes;
     for (const range of this.#due.values()) {
       if (bytesLeft === 0) break;
       this.#due.delete(range.file);

@@ -118,6 +118,18 @@ describe('early write-back', () => {
     expect(passes.map((hints) => hints.join(' '))).toEqual(['0,64', '0,4 64,124', '124,150', '']);
   });
 
+  it('makes smaller passes for a minute after a write has waited for the disk', async () => {
+    const { manager, logOf, timers, pass, takeHints } = await setUp();
+    manager.directories[0]?.disk.recordWrite(100);
+    grow(logOf(0), 40.5);
+    for (let count = 0; count < 3; count++) await pass();
+    expect(takeHints().join(' ')).toBe('0,16 16,32 32,40');
+    timers.advance(60_000);
+    grow(logOf(0), 40);
+    await pass();
+    expect(takeHints()).toEqual([[40, 80]]);
+  });
+
   it('writes back again what replaces truncated records', async () => {
     const { logOf, pass, takeHints } = await setUp();
     const log = logOf(0);
