@@ -331,6 +331,17 @@ describe('a selection', () => {
     expect(await operations('ana')).toBeNull();
     expect(await operations('ben')).toHaveLength(4);
   });
+
+  it.each(['shop.orders', 'shop.ord*'])('keeps the broader rules when those of %s are removed', async (topic) => {
+    const add = 'acls --add --allow-principal shop --operation read';
+    await prepare(`${add} --topic shop.orders --topic *`);
+    await prepare(`${add} --topic shop. --resource-pattern-type prefixed`);
+    const names = async () => (await kts('acls --principal shop')).stdout.match(/name=[^,]+/g)?.sort() ?? [];
+    await prepare(`acls --remove --principal shop --topic ${topic} --force`);
+    expect(await names()).toEqual(['name=*', 'name=shop.']);
+    await prepare('acls --remove --principal shop --topic shop.orders --resource-pattern-type match --force');
+    expect(await names()).toEqual([]);
+  });
 });
 
 describe('a change of a pattern', () => {

@@ -15,12 +15,12 @@ export interface ListedRules {
   readonly rules: readonly ResourceAcls[];
 }
 
-/** Whether a rule names a matching resource, or applies to all of them. */
-function appliesToPattern({ type, name, pattern }: Resource, wanted: Resource): boolean {
-  const coversAll = name === '*' || (pattern === 'PREFIXED' && wanted.name.startsWith(name));
-  return type === wanted.type && (coversAll || matchesPattern(wanted.name, name));
+/** Whether a rule applies to every resource that the pattern matches, whatever its own name. */
+function coversPattern({ name, pattern }: Resource, wanted: Resource): boolean {
+  return name === '*' || (pattern === 'PREFIXED' && wanted.name.startsWith(name));
 }
 
+/** A list includes the wildcard and prefixed rules that apply to a resource. A removal takes only those that name it. */
 export async function listRules(
   client: AdminClient,
   options: ParsedOptions,
@@ -29,16 +29,21 @@ export async function listRules(
 ): Promise<ListedRules[]> {
   // Kafka's tool lists only the literal rules, although wildcard and prefixed rules apply too.
   const isExact = isStrict || options.has('resource-pattern-type');
+  const includesBroader = !isExact && !options.has('remove');
   const named = resourcesOf(options, word);
   // A star by itself is the name of the wildcard resource.
   const isPattern = ({ name }: Resource) => !isExact && name !== '*' && name.includes('*');
   const filters = named.map((resource): AclFilter => {
     if (isPattern(resource)) return {};
-    return { resource: isExact ? resource : { ...resource, pattern: 'MATCH' } };
+    return { resource: includesBroader ? { ...resource, pattern: 'MATCH' } : resource };
   });
   const found = await Promise.all((named.length === 0 ? [{}] : filters).map((filter) => findAcls(client, [filter])));
-  const applies = (wanted: Resource | undefined, resource: Resource) =>
-    wanted === undefined || !isPattern(wanted) || appliesToPattern(resource, wanted);
+  const applies = (wanted: Resource | undefined, resource: Resource) => {
+    if (wanted === undefined || !isPattern(wanted)) return true;
+    const isSelected =
+      matchesPattern(wanted.name, resource.name) || (includesBroader && coversPattern(resource, wanted));
+    return resource.type === wanted.type && isSelected;
+  };
   const matching = found.flatMap((rules, at) => rules.filter(({ resource }) => applies(named[at], resource)));
   const acls = [...new Map(matching.map((acl) => [JSON.stringify(acl), acl])).values()];
   const principals = principalsOf(options, 'principal');

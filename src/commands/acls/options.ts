@@ -75,7 +75,7 @@ export const aclsTable = tool({
       'literal or prefixed; with --list and --remove also any, or match for all patterns that apply to the name',
       {
         default: 'LITERAL',
-        ktsDefault: 'literal, or match with --list or --principal',
+        ktsDefault: 'literal, or match with --list',
         choices: ['literal', 'prefixed', 'any', 'match'],
       },
     ),
