@@ -1,4 +1,6 @@
 /** The `--key`, `--key-separator` and `--header` options of console-producer. */
+import { isObject } from '../../base/is-object.ts';
+import { jsonFields } from '../../base/try-json.ts';
 import { usageError } from '../../cli/command-error.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
@@ -7,8 +9,27 @@ import type { FixedFields } from './line-parser.ts';
 /** A name may contain a colon, as in `ns:id=1`. A later `=` belongs to the value only in a URL, a phrase or Base64. */
 const COLON_FORM = /^[^=]*:(?:[^=]*$|[^=]*[ /;?]|[^=]+==?$)/;
 
+const JSON_FORM = /^\{\s*"key"/;
+
+/** Parses a header as `--output json` prints it, which can hold any name and any bytes. */
+function parseJsonHeader(text: string): EncodedHeader {
+  const { key, value } = jsonFields(text);
+  const base64 = isObject(value) ? value['base64'] : undefined;
+  if (typeof key === 'string') {
+    if (value === null) return { key: Buffer.from(key), value };
+    if (typeof value === 'string') return { key: Buffer.from(key), value: Buffer.from(value) };
+    const bytes = Buffer.from(String(base64), 'base64');
+    if (bytes.toString('base64') === base64) return { key: Buffer.from(key), value: bytes };
+  }
+  throw usageError(
+    'invalid header in JSON',
+    'use {"key":"NAME","value":"TEXT"}, or {"base64":"…"} or null as the value',
+  );
+}
+
 /** Accepts `NAME=VALUE`, as kcat does, and `NAME:VALUE`, as rpk and curl do. A header without either has a null value. */
 function parseHeader(text: string): EncodedHeader {
+  if (JSON_FORM.test(text)) return parseJsonHeader(text);
   const separator = (COLON_FORM.test(text) ? /: ?/ : /=/).exec(text);
   const name = text.slice(0, separator?.index);
   if (name === '') throw usageError('a header name cannot be empty', 'for example -H trace-id=42');

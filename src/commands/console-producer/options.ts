@@ -23,11 +23,16 @@ export const consoleProducerTable = tool({
       'delete --key with one null value, without reading any input; with --key-separator, send empty values as null',
       { ktsOnly: true },
     ),
-    value('--header', 'NAME=VALUE', 'a header of every record, also as NAME:VALUE; may be repeated', {
-      short: '-H',
-      many: true,
-      ktsOnly: true,
-    }),
+    value(
+      '--header',
+      'NAME=VALUE',
+      'a header of every record, also as NAME:VALUE or as --output json prints it; may be repeated',
+      {
+        short: '-H',
+        many: true,
+        ktsOnly: true,
+      },
+    ),
     value('--partition', 'N', 'write to this partition, whatever the key', {
       short: '-p',
       type: 'int32',
