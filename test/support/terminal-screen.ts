@@ -11,6 +11,7 @@ export class TerminalScreen {
   clipboard: string | undefined;
   isAlternate = false;
   isCursorHidden = false;
+  marksPastes = false;
   readonly unexpected: string[] = [];
   #row = 0;
   /** The start of a sequence whose end has not arrived. */
@@ -38,6 +39,7 @@ export class TerminalScreen {
       this.isAlternate = code === 'h';
       this.lines = [];
     } else if (argument === '?25') this.isCursorHidden = code === 'l';
+    else if (argument === '?2004') this.marksPastes = code === 'h';
     else if (!this.isAlternate) this.printed += whole;
     else if (code === 'H') {
       this.#row = Number(argument) - 1;

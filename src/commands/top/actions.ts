@@ -150,7 +150,9 @@ export function topicChangeKeys(desk: Desk, topic: string): Binding[] {
   const question = `Delete the topic ${topic} with all its records?`;
   return [
     changeKey('+', 'add partitions', addPartitions),
-    changeKey('E', 'empty', () => openChange(desk, changeOf('empty', 'empty'))),
-    changeKey('D', 'delete', () => openWithDryRun(desk, { ...changeOf('delete', 'delete'), question })),
+    changeKey('E', 'empty', () => openChange(desk, { ...changeOf('empty', 'empty'), destroys: topic })),
+    changeKey('D', 'delete', () =>
+      openWithDryRun(desk, { ...changeOf('delete', 'delete'), question, destroys: topic }),
+    ),
   ];
 }

@@ -1,12 +1,12 @@
 /** Lets the user write or correct a record in an editor, and sends it with `kts console-producer`. */
 import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
-import type { PartDecoding, RecordView } from '../../admin/records/record-view.ts';
+import { jsonBytes, type PartDecoding, type RecordView } from '../../admin/records/record-view.ts';
 import { tryJson } from '../../base/try-json.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { openWithDryRun } from './pages/change.ts';
 import { changeKey, type Desk } from './pages/page.ts';
-import type { Binding, Line } from './screen/content.ts';
+import type { Binding } from './screen/content.ts';
 import { fieldLine, indented, valueLines } from './screen/record-text.ts';
 import { option, type Session } from './session.ts';
 
@@ -17,7 +17,7 @@ const INSTRUCTIONS = [
 
 interface Draft {
   readonly key: string | undefined;
-  /** Each as `NAME=VALUE`. */
+  /** Each as a value of `--header`. */
   readonly headers: readonly string[];
   readonly value: string;
 }
@@ -49,6 +49,14 @@ function parseDraft(text: string, original: string | undefined): Draft {
 const lineOf = (bytes: Buffer | null): string | undefined =>
   bytes !== null && isUtf8(bytes) && !/\p{Cc}|^\s|\s$/u.test(bytes.toString()) ? bytes.toString() : undefined;
 
+/** Uses JSON unless `NAME=VALUE` can only be read in one way. */
+function headerLine({ key, value }: RecordView['headers'][number]): string {
+  const text = lineOf(value);
+  return /^[\w.-]+$/.test(key) && text !== undefined
+    ? `${key}=${text}`
+    : JSON.stringify({ key, value: jsonBytes(value) });
+}
+
 /** The options that encode a part with the schema that it had. */
 function schemaOptions({ options }: Session, part: 'key' | 'value', { schema }: PartDecoding = {}): string[] {
   if (schema === undefined) return [];
@@ -67,12 +75,10 @@ interface Sending {
   readonly optionsFor: (draft: Draft) => readonly string[];
   /** The stored record, if one is resent. */
   readonly original?: Draft;
-  /** What the user must know before sending. */
-  readonly notes?: readonly string[];
 }
 
 async function editAndSend(desk: Desk, text: string, sending: Sending): Promise<void> {
-  const { topic, optionsFor, original, notes = [] } = sending;
+  const { topic, optionsFor, original } = sending;
   const edited = await desk.edit(text);
   const draft = parseDraft(edited, original?.value);
   const { key, headers, value } = draft;
@@ -88,7 +94,6 @@ async function editAndSend(desk: Desk, text: string, sending: Sending): Promise<
       ...option('value', value),
     ],
     details: [
-      ...notes.map((note): Line => [['warn', note]]),
       fieldLine('key', key ?? null),
       ...headers.map((header) => fieldLine('header', header)),
       [],
@@ -122,17 +127,12 @@ export function resendKey(desk: Desk, topic: string, partition: number, record: 
     if (record.value === null || !isUtf8(record.value) || record.decoding?.value?.error) {
       throw usageError(`the value is ${record.value === null ? 'null' : 'binary'}, so the record cannot be edited`);
     }
-    const isText = ({ key: name, value }: RecordView['headers'][number]) =>
-      !(value?.length ? /[=\n]/ : /[=:\n]/).test(name) && lineOf(value) !== undefined;
-    const headers = record.headers.filter(isText).map((header) => `${header.key}=${header.value}`);
-    const notes = record.headers
-      .filter((header) => !isText(header))
-      .map((header) => `The header ${JSON.stringify(header.key)} is not one line of text, and is left out.`);
+    const headers = record.headers.map(headerLine);
     const schemas = (['key', 'value'] as const).flatMap((part) =>
       schemaOptions(desk.session, part, record.decoding?.[part]),
     );
     const original = { key, headers, value: record.value.toString() };
     const optionsFor = (draft: Draft) => [...(draft.key === key ? option('partition', partition) : []), ...schemas];
-    await editAndSend(desk, draftText(original, notes), { topic, optionsFor, original, notes });
+    await editAndSend(desk, draftText(original), { topic, optionsFor, original });
   });
 }

@@ -16,7 +16,7 @@ import { Prompt } from './prompt.ts';
 import type { Binding, Content, Line, Row } from './screen/content.ts';
 import { movedBy, START, stepOf } from './screen/cursor.ts';
 import { drawScreen, type Frame } from './screen/draw.ts';
-import { keysOf } from './screen/keys.ts';
+import { InputSplitter, type Paste } from './screen/keys.ts';
 import { Session, withoutPrefix } from './session.ts';
 import type { Order } from './sheets.ts';
 
@@ -44,6 +44,7 @@ export class LiveTop implements Desk {
   readonly #display: Display;
   readonly #pages: PageStack;
   readonly #stopped = new Cancellation();
+  readonly #input = new InputSplitter();
   #prompt: Prompt | undefined;
   #notice: Line | undefined;
   #isRedrawDue = false;
@@ -74,6 +75,7 @@ export class LiveTop implements Desk {
     } finally {
       this.#stopped.cancel();
       this.#pages.stop();
+      this.#prompt?.press('esc');
       removeListener();
       this.#display.close();
       this.session.close();
@@ -134,6 +136,7 @@ export class LiveTop implements Desk {
         this.#prompt = undefined;
         resolve(text);
       });
+      this.redraw();
     });
   }
 
@@ -154,10 +157,12 @@ export class LiveTop implements Desk {
   // ---- keys ----
 
   #type(input: string): void {
-    for (const name of keysOf(input)) {
+    for (const entered of this.#input.split(input)) {
       if (this.#stopped.isCancelled) return;
       this.#notice = undefined;
-      void this.#attempt(() => this.#press(name, this.#shown as Shown));
+      void this.#attempt(() =>
+        typeof entered === 'string' ? this.#press(entered, this.#shown as Shown) : this.#paste(entered),
+      );
       // The next key applies to the result of this one.
       this.#layOut();
     }
@@ -174,15 +179,22 @@ export class LiveTop implements Desk {
     this.redraw();
   }
 
+  #paste({ pasted }: Paste): void {
+    if (this.#prompt === undefined) this.notify('pasted text needs a prompt; press / to search');
+    else this.#prompt.paste(pasted);
+  }
+
   #press(name: string, { frame, content }: Shown): unknown {
     const place = this.#pages.top;
     if (name === 'ctrl-c' && place.page.isBusy) return place.page.interrupt?.();
     if (name === 'ctrl-c' || name === 'ctrl-d') return this.#stopped.cancel();
     if (name === 'ctrl-z') return this.#display.suspend();
     if (name === 'ctrl-l') return this.#display.forget();
-    if (this.#prompt !== undefined) return this.#prompt.press(name);
-    if (name === 'esc' || name === 'left') return this.#escape(place, name);
     const step = stepOf(name, frame.height);
+    // The arrow keys still scroll a preview while its question is open.
+    const scrolls = step !== undefined && name.length > 1 && place.page.isModal;
+    if (this.#prompt !== undefined && !scrolls) return this.#prompt.press(name);
+    if (name === 'esc' || name === 'left') return this.#escape(place, name);
     if (step === undefined) {
       const own = this.#ownKeys(content, frame.selected);
       return [...own, ...this.#generalKeys(place, content, own)].find((binding) => binding.key === name)?.run();

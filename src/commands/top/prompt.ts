@@ -24,10 +24,17 @@ export class Prompt {
     this.#problem = undefined;
     if (key === 'esc') this.#onAnswer(undefined);
     else if (key === 'enter') this.#accept();
-    else {
-      this.#text = key === 'tab' ? (this.#completions()[0] ?? this.#text) : editedLine(this.#text, key);
-      this.#question.onChange?.(this.#text);
-    }
+    else this.#change(key === 'tab' ? (this.#completions()[0] ?? this.#text) : editedLine(this.#text, key));
+  }
+
+  paste(text: string): void {
+    this.#problem = undefined;
+    this.#change(this.#text + text);
+  }
+
+  #change(text: string): void {
+    this.#text = text;
+    this.#question.onChange?.(text);
   }
 
   #accept(): void {

@@ -6,8 +6,9 @@ import type { EventEmitter } from 'node:events';
 import { writeSync } from 'node:fs';
 import type { ReadStream } from 'node:tty';
 
-const ENTER_SCREEN = '\u001b[?1049h\u001b[?25l';
-const LEAVE_SCREEN = '\u001b[?25h\u001b[?1049l';
+/** Also hides the cursor, and makes the terminal mark pasted text, so that it is not mistaken for keys. */
+const ENTER_SCREEN = '\u001b[?1049h\u001b[?25l\u001b[?2004h';
+const LEAVE_SCREEN = '\u001b[?2004l\u001b[?25h\u001b[?1049l';
 /** The message of a crash must appear on the normal screen. */
 const ENDINGS = ['exit', 'uncaughtExceptionMonitor', 'unhandledRejection'];
 

@@ -1,10 +1,10 @@
-/** The changes of the live view. Each runs its command as a preview first, and changes the cluster only after `y`. */
+/** The changes of the live view. Each runs its command as a preview first, and changes the cluster only after a confirmation. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connect } from '../../../src/entry/client.ts';
-import { ENTER, ESC, LiveView } from './support/live-view.ts';
+import { ASKED, CLEAR, DOWN, ENTER, ESC, LiveView, pasted } from './support/live-view.ts';
 import { type Shop, startShop } from './support/shop.ts';
 
-const ASKED = /\[y\/n\]/;
+const YES = `yes${ENTER}`;
 const DONE = /^Done\.$/m;
 let shop: Shop;
 
@@ -19,10 +19,10 @@ it("skips the record at a group's offset, and resets the group", async () => {
   const before = await shop.state();
   await view.do(/BROKER/, 'g', ENTER, ENTER, /billing has not committed.*王小明/s);
   expect(await view.do('x', ASKED)).toMatch(/Skip offset 2 of payments-0.*payments +0 +2 +3 +\+1/s);
-  await view.do('n', /王小明/);
+  await view.do('no', ENTER, /王小明/);
   expect(await shop.state()).toEqual(before);
-  await view.do('x', ASKED, 'y', DONE, ENTER, /payments-0 +3 +4 +1/);
-  await view.do('R', 'earliest', ENTER, ASKED, 'y', DONE, ESC, /payments-0 +0 +4 +4/);
+  await view.do('x', ASKED, YES, DONE, ENTER, /payments-0 +3 +4 +1/);
+  await view.do('R', 'earliest', ENTER, ASKED, YES, DONE, ESC, /payments-0 +0 +4 +4/);
 });
 
 it('skips nothing if the group has moved since the record was shown', async () => {
@@ -30,7 +30,7 @@ it('skips nothing if the group has moved since the record was shown', async () =
   await using view = new LiveView(shop.env, 'moving');
   await view.do(/payments-0/, ENTER, /"id": 2/, 'x', ASKED);
   await shop.kts('consumer-groups --reset-offsets moving -t payments:0 --to-offset 4 --execute');
-  await view.do('y', /^Not done/m, ESC, ESC, /payments-0 +4 +4 +0/);
+  await view.do(YES, /^Not done/m, ESC, ESC, /payments-0 +4 +4 +0/);
 });
 
 it('ends the wait for running consumers with Esc, and then changes nothing', async () => {
@@ -39,7 +39,7 @@ it('ends the wait for running consumers with Esc, and then changes nothing', asy
   consumer.subscribe(['payments']);
   while ((await consumer.poll(100)).length === 0);
   await using view = new LiveView(shop.env, 'running');
-  await view.do(/Stable.*payments-0/s, 'R', 'earliest', ENTER, /must stop first/, ASKED, 'y', /waiting for/);
+  await view.do(/Stable.*payments-0/s, 'R', 'earliest', ENTER, /must stop first/, ASKED, YES, /waiting for/);
   await view.do(ESC, /Not done.*no offset was changed/s);
 });
 
@@ -57,12 +57,12 @@ it('finds an Avro record, and resends it corrected with its schema, key and head
   await shop.kts('generate orders -n 500 --value-schema latest');
   await using view = new LiveView(shop.withEditor('text'), 'orders');
   await view.do(/^200 of about 501 records/m, '/9007199254740993', ENTER, /Searched all/, ENTER, /AVRO, Order/);
-  await view.do('e', /again, unchanged\?/, 'n');
+  await view.do('e', /again, unchanged\?/, ASKED);
   shop.withEditor("text.replace('exmaple', 'example').replace('total', 'sum')");
-  await view.do('e', /Not done/);
+  await view.do('edit', ENTER, /Not done/);
   shop.withEditor("text.replace('sum', 'total')");
   expect(await view.do('e', ASKED)).toContain('"email": "zoe@example.com"');
-  await view.do('y', DONE);
+  await view.do(YES, DONE);
   expect(await shop.kts('tail orders --key zoe -n 1 --format %k|%h|%s')).toBe(
     'zoe|via=app|{"email":"zoe@example.com","total":9007199254740993}',
   );
@@ -73,7 +73,7 @@ it('produces a record, and sends nothing that is empty', async () => {
   await using view = new LiveView(shop.withEditor('text'), 'notes');
   await view.do(/no records/, 'n', /the value is empty, so nothing was sent/);
   shop.withEditor("text.replace('key: ', 'key: -k').replace(/\\n$/, 'two\\nlines\\n')");
-  await view.do('n', ASKED, 'y', DONE);
+  await view.do('n', ASKED, YES, DONE);
   expect(await shop.kts('tail notes --format %k|%s')).toBe('-k|two\nlines');
 });
 
@@ -82,12 +82,12 @@ it('changes a config, adds partitions, and empties and deletes a topic', async (
   await shop.kts('console-producer scratch', 'a\n');
   await using view = new LiveView(shop.env);
   await view.do(/BROKER/, 't', '/scratch', ENTER, 'C', /cleanup/, '/segment.ms', ENTER);
-  await view.do(ENTER, '3d', ENTER, /from 7d to 3d/, 'y', DONE, ENTER, /segment.ms +3d/);
-  await view.do('x', ASKED, 'y', DONE, ENTER, /segment.ms +7d/, ESC, ESC);
-  await view.do('+', '4', ENTER, ASKED, 'y', DONE, ENTER, /> scratch .* 4$/m);
-  await view.do('E', ASKED, 'y', DONE, ENTER);
+  await view.do(ENTER, '3d', ENTER, /from 7d to 3d/, YES, DONE, ENTER, /segment.ms +3d/);
+  await view.do('x', ASKED, YES, DONE, ENTER, /segment.ms +7d/, ESC, ESC);
+  await view.do('+', '4', ENTER, ASKED, YES, DONE, ENTER, /> scratch .* 4$/m);
+  await view.do('E', ASKED, 'scratch', ENTER, DONE, ENTER);
   expect(await shop.kts('tail scratch')).toBe('');
-  await view.do('D', ASKED, 'y', DONE, ENTER, /nothing matches/);
+  await view.do('D', ASKED, 'scratch', ENTER, DONE, ENTER, /nothing matches/);
   expect(await shop.kts('topics --list')).not.toContain('scratch');
 });
 
@@ -95,7 +95,7 @@ it('replays dead letters', async () => {
   await using view = new LiveView(shop.env, 'payments-dlt');
   await view.do(/^1 record/m, 'L', /r replay these/, 'r', ENTER, ASKED);
   expect(await shop.kts('tail payments')).not.toContain('{"id":0}');
-  await view.do('y', DONE);
+  await view.do(YES, DONE);
   expect(await shop.kts('tail payments')).toContain('{"id":0}');
 });
 
@@ -103,8 +103,50 @@ it('resends the exact bytes of a value that was not edited', async () => {
   await shop.kts('topics --create spaced');
   await shop.kts('console-producer spaced', '{ "a": 1.0 }\n');
   await using view = new LiveView(shop.withEditor("text.replace('key: ', 'key: k ')"), 'spaced');
-  await view.do(/^1 record/m, ENTER, /edit and resend/, 'e', ASKED, 'y', DONE);
+  await view.do(/^1 record/m, ENTER, /edit and resend/, 'e', ASKED, YES, DONE);
   expect(await shop.kts('tail spaced --key k --format %s')).toBe('{ "a": 1.0 }');
+});
+
+it('resends the headers that were not edited, whatever their names and bytes', async () => {
+  const headers = [
+    { key: 'source', value: 'a=b: c' },
+    { key: 'sequence', value: { base64: 'AAAAAAAAAcg=' } },
+    { key: 'a:b c=', value: ' two\nlines ' },
+    { key: 'none', value: null },
+    { key: 'source', value: '' },
+  ];
+  await shop.kts('topics --create headed');
+  await shop.kts(`import ${shop.file('headed.jsonl', JSON.stringify({ topic: 'headed', value: 'old', headers }))}`);
+  await using view = new LiveView(shop.withEditor("text.replace(/^old$/m, 'new')"), 'headed');
+  await view.do(/^1 record/m, ENTER, /edit and resend/, 'e', ASKED, YES, DONE);
+  expect(JSON.parse(await shop.kts('tail headed -n 1 -o json'))).toMatchObject({ value: 'new', headers });
+});
+
+it('takes only the name of a topic as the confirmation to delete it', async () => {
+  await shop.kts('topics --create invoices');
+  await using view = new LiveView(shop.env, 'invoices');
+  // The keys before the question are dropped.
+  expect(await view.do(/no records/, `Dinvoices${ENTER}`, ASKED)).toContain('to confirm: _');
+  await view.do('y', ENTER, /type invoices to confirm/, 'es', ENTER, /type invoices to confirm/, CLEAR);
+  // A pasted line break is not Enter.
+  await view.do(pasted('invoices\r'), /confirm: invoices/, DOWN);
+  expect(await shop.kts('topics --list')).toContain('invoices');
+  await view.do(ENTER, DONE);
+  expect(await shop.kts('topics --list')).not.toContain('invoices');
+});
+
+it('gives pasted text to a prompt, and never takes it as keys', async () => {
+  await using view = new LiveView(shop.env, 'payments');
+  expect(await view.do(/records, newest/, pasted('ORDER-77 q\r'), /needs a prompt/)).toMatch(/records, newest/);
+  await view.do('t', '/', ...pasted('payments-dlt').split(/(?=ments|~$)/), ENTER, /> payments-dlt/);
+});
+
+it('shows the whole name of the selected topic', async () => {
+  const names = ['completed', 'requested'].map((end) => `com.example.payments.settlement.${end}`);
+  await shop.kts(`topics --create ${names.join(' ')}`);
+  await using view = new LiveView(shop.env);
+  await view.do(/BROKER/, 't', '/settlement', ENTER, /completed/);
+  expect(await view.do(DOWN, /requested/)).not.toContain('completed');
 });
 
 it('changes the cluster that it shows, even if another profile has become active', async () => {
@@ -114,7 +156,7 @@ it('changes the cluster that it shows, even if another profile has become active
   await using view = new LiveView({ XDG_CONFIG_HOME: shop.env.XDG_CONFIG_HOME }, 'twin');
   await view.do(/^admin .*no records/s);
   await shop.kts('profile use other');
-  await view.do('D', ASKED, 'y', DONE);
+  await view.do('D', ASKED, 'twin', ENTER, DONE);
   await shop.kts('profile use admin');
   expect(await shop.kts('topics --list')).not.toContain('twin');
   expect(await other.kts('topics --list')).toContain('twin');

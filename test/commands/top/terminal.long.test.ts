@@ -25,7 +25,7 @@ const open = (command: string, env: NodeJS.ProcessEnv = shop.env) =>
 async function expectRestored({ screen }: PseudoTerminal, exitCode: number): Promise<void> {
   await screen.until(() => /exit \d+ .*\r\n/.test(screen.printed));
   expect(screen.printed).toContain(`exit ${exitCode} icanon echo`);
-  expect(screen).toMatchObject({ isAlternate: false, isCursorHidden: false, unexpected: [] });
+  expect(screen).toMatchObject({ isAlternate: false, isCursorHidden: false, marksPastes: false, unexpected: [] });
 }
 
 // Only util-linux's `script` provides the terminal.
@@ -56,6 +56,7 @@ describe.skipIf(!hasPseudoTerminal)('on a pseudo-terminal', () => {
     const preload = shop.file('preload.cjs', `process.on('SIGWINCH', () => { ${code}; });`);
     await using terminal = open(`NODE_OPTIONS='--require ${preload}' ${KTS} top; ${REPORT}`);
     await terminal.screen.until(/BROKER/);
+    expect(terminal.screen.marksPastes).toBe(true);
     terminal.resize(81, 24);
     await expectRestored(terminal, exitCode);
   });
@@ -79,7 +80,7 @@ describe.skipIf(!hasPseudoTerminal)('on a pseudo-terminal', () => {
     terminal.type('n');
     await screen.until(() => screen.printed.endsWith('value? '));
     terminal.type('typed by hand\n');
-    expect(await screen.until(/\[y\/n\]/)).toContain('typed by hand');
+    expect(await screen.until(/to confirm: /)).toContain('typed by hand');
   });
 
   it("runs a plugin's policy before a change", async () => {

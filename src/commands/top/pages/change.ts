@@ -1,9 +1,12 @@
 /**
- * Runs a command that changes the cluster: first as a preview, and after the user's `y` for real. The page shows what
- * the command prints, and passes the user's answers to its own questions. No other code of the view changes the cluster.
+ * Runs a command that changes the cluster: first as a preview, and after the user's confirmation for real. The page shows
+ * what the command prints, and passes the user's answers to its own questions. No other code of the view changes the cluster.
+ *
+ * A confirmation is a whole word and Enter, because any single key also occurs in text that was meant for a search.
  */
 import { microtask } from '../../../base/microtask.ts';
 import type { CommandContext, StopReason } from '../../../cli/command.ts';
+import { usageError } from '../../../cli/command-error.ts';
 import type { Input } from '../../../cli/input.ts';
 import type { MayRun } from '../../../cli/plugins/hooks.ts';
 import { runCommand } from '../../run-command.ts';
@@ -16,6 +19,8 @@ export interface Change {
   readonly title: string;
   /** The question that follows the preview, such as `Delete the topic orders?`. */
   readonly question?: string;
+  /** The topic whose records the change destroys. The user must type its name instead of `yes`. */
+  readonly destroys?: string;
   /** The arguments that only show the plan. Omitted if the command shows it and asks by itself. */
   readonly preview?: readonly string[];
   readonly command: readonly string[];
@@ -35,6 +40,7 @@ const SUMMARIES: Readonly<Record<Exclude<Step, 'asking'>, Line>> = {
   done: [['good', 'Done.']],
   failed: [['bad', 'Not done.']],
 };
+const DECLINING: readonly string[] = ['n', 'no'];
 const CONFIRMATION = / \[y\/N\] $/;
 /** The header already names the cluster. */
 const CLUSTER_NOTICE = /^kts: using .* from .*\n/gm;
@@ -52,7 +58,7 @@ class ChangePage implements Page {
   #step: Step = 'previewing';
   #isStopping = false;
   #printed = '';
-  #question: { readonly text: string; readonly answer: (isAgreed: boolean) => void } | undefined;
+  #question = '';
 
   constructor(desk: Desk, change: Change) {
     this.#desk = desk;
@@ -72,16 +78,27 @@ class ChangePage implements Page {
     this.#step = (await this.#runCommand(command)) ? 'done' : 'failed';
   }
 
-  async #ask(text: string): Promise<boolean> {
+  async #ask(question: string): Promise<boolean> {
     if (this.#isStopping) return false;
-    const { promise, resolve: answer } = Promise.withResolvers<boolean>();
-    this.#question = { text, answer };
+    const { destroys, editAgain } = this.#change;
+    const wanted = destroys ?? 'yes';
+    const others = editAgain === undefined ? DECLINING : [...DECLINING, 'edit'];
+    this.#question = question;
     this.#step = 'asking';
-    this.#desk.redraw();
-    const isAgreed = await promise;
-    this.#question = undefined;
-    this.#step = isAgreed ? 'running' : 'failed';
-    return isAgreed;
+    const answer = await this.#desk.ask({
+      label: destroys === undefined ? 'Type yes to confirm' : "Type the topic's name to confirm",
+      help: editAgain === undefined ? '' : 'type edit to edit again',
+      check: (text) => {
+        if (text !== wanted && !others.includes(text))
+          throw usageError(`type ${wanted} to confirm, or press Esc to cancel`);
+      },
+    });
+    if (this.#isStopping) return false;
+    this.#step = answer === wanted ? 'running' : 'failed';
+    if (answer === wanted) return true;
+    if (answer === 'edit') this.#editAgain().catch((error: unknown) => this.#desk.notify(errorText(error)));
+    else this.#close();
+    return false;
   }
 
   /** A command reads its input only after it has printed a question. */
@@ -146,7 +163,6 @@ class ChangePage implements Page {
   }
 
   hide(): void {
-    this.#question?.answer(false);
     this.#stop();
   }
 
@@ -155,29 +171,23 @@ class ChangePage implements Page {
     for (const stop of this.#stops) stop('SIGINT');
   }
 
+  async #editAgain(): Promise<void> {
+    this.#close();
+    await this.#change.editAgain?.();
+  }
+
   #keys(): Binding[] {
     const back = () => this.#close();
-    const { editAgain } = this.#change;
-    const reopen = () => {
-      back();
-      return editAgain?.();
-    };
-    const edit = editAgain ? [key('e', 'edit again', reopen)] : [];
-    if (this.#step === 'asking')
-      return [key('y', 'yes', () => this.#question?.answer(true)), key('n', 'no', back), ...edit];
+    const edit = this.#change.editAgain ? [key('e', 'edit again', () => this.#editAgain())] : [];
     if (this.#step === 'failed') return [key('enter', 'close', back), ...edit];
     return this.#step === 'done' ? [key('enter', 'close', back)] : [key('esc', 'stop', () => this.interrupt())];
   }
 
   content(): Content {
     const { command, details } = this.#change;
-    const question: Line = [
-      ['head', `${this.#question?.text} `],
-      ['warn', '[y/n]'],
-    ];
     const lines = this.#printed.replaceAll('\r\u001b[K', '').trim().split('\n');
     return {
-      summary: [this.#step === 'asking' ? question : SUMMARIES[this.#step]],
+      summary: [this.#step === 'asking' ? [['head', this.#question]] : SUMMARIES[this.#step]],
       text: [
         ...lines.map(styledOutput),
         [],

@@ -40,6 +40,7 @@ export function groupSection(desk: Desk, groups: readonly GroupDelay[]): Section
   const rowOf = (group: GroupDelay): Row => ({
     id: `group ${group.id}`,
     text: group.id,
+    name: group.id,
     cells: () => [...groupCells(group), sparkline(lags.of(group.id))],
     keys: () => [enter(desk, 'partitions', () => groupPage(desk, group.id)), resetKey(desk, 'R', group)],
   });

@@ -18,7 +18,7 @@ const entry = (keys: string, label: string): Line => [['head', `  ${keys.padEnd(
 export function helpPage(keys: readonly Binding[], commandLine: string | undefined, isReadOnly: boolean): Page {
   const note = isReadOnly
     ? 'This connection is read-only, so no key changes the cluster.'
-    : 'Every change shows a preview, and waits for your y.';
+    : 'Every change shows a preview, and waits for you to confirm it.';
   const text: Line[] = [
     ['On the page that you came from'],
     ...keys.map(({ key, label }) => entry(key, label)),

@@ -125,6 +125,7 @@ export function topicRow(desk: Desk, topic: TopicSnapshot, more: () => readonly 
   return {
     id: `topic ${name}`,
     text: name,
+    name,
     cells: () => [name, ...rateCells(topic), ...more()],
     keys: () => [
       enter(desk, 'records', () => topicPage(desk, name)),

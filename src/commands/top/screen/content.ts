@@ -24,6 +24,8 @@ export interface Row {
   readonly id: string;
   /** What `/` searches. The default is the id. */
   readonly text?: string;
+  /** Shown above the table while the row is selected, if its column is too narrow for it. */
+  readonly name?: string;
   /** Called only for the rows that are visible. */
   cells(): readonly Cell[];
   /** The keys that apply while the row is selected. */

@@ -1,4 +1,5 @@
 /** Draws one frame of the live view. A frame has exactly as many lines as the screen, and none reaches the last column. */
+import { printable } from '../../../base/printable.ts';
 import { cellText } from '../../../cli/show/cell-text.ts';
 import { fitTable, shortened } from '../../../cli/show/fit-table.ts';
 import type { Paint } from '../../../cli/show/paint.ts';
@@ -110,6 +111,13 @@ function drawSections(
   return lines;
 }
 
+/** Returns the name of the selected row, unless the table shows all of it. */
+function cutName(selected: Row | undefined, table: readonly string[], width: number): Line[] {
+  const name = selected?.name;
+  if (name === undefined || table.some((line) => line.includes(`> ${printable(name)} `))) return [];
+  return wrapLine([['name', name]], width);
+}
+
 export function drawScreen(screen: Screen, size: Size, paint: Paint): Frame {
   const { content, problem } = screen;
   // Clearing to the end of the line would erase a character in the last column.
@@ -157,7 +165,15 @@ export function drawScreen(screen: Screen, size: Size, paint: Paint): Frame {
   const hints =
     screen.rejection === undefined ? keyLines(screen.keysFor(selected), width) : errorLines(screen.rejection, width);
   const below = [...detailLines, status, ...Array.from({ length: KEY_LINES }, (_, at) => draw(hints[at] ?? []))];
-  const upper = [...above, ...Array.from({ length: height }, (_, at) => shown[at] ?? '')];
+  // The name covers the lines above the table, so that the rows do not move with the cursor.
+  const name = cutName(selected, body, width)
+    .map(draw)
+    .slice(0, above.length - 1);
+  const upper = [
+    ...above.slice(0, above.length - name.length),
+    ...name,
+    ...Array.from({ length: height }, (_, at) => shown[at] ?? ''),
+  ];
   const lines = [...upper.slice(0, Math.max(1, size.rows - below.length)), ...below].slice(0, size.rows);
   return { lines, cursor: { ...screen.cursor, index, top }, rows, selected, height };
 }

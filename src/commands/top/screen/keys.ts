@@ -1,4 +1,4 @@
-/** Splits the input of a terminal into keys, and edits a line of input. */
+/** Splits the input of a terminal into keys and pasted text, and edits a line of input. */
 
 /** An escape sequence, or one character. */
 const KEY = /\u001b\[[\d;]*[~A-Za-z]|\u001bO[A-Z]|./gsu;
@@ -11,8 +11,40 @@ const NAMES: Readonly<Record<string, string>> = {
   ...{ '\u000c': 'ctrl-l', '\u0015': 'ctrl-u', '\u0017': 'ctrl-w', '\u001a': 'ctrl-z' },
 };
 
+const PASTE_START = '\u001b[200~';
+const PASTE_END = '\u001b[201~';
+const CTRL_C = '\u0003';
+
+export interface Paste {
+  /** The pasted text on one line. */
+  readonly pasted: string;
+}
+
+export class InputSplitter {
+  /** The beginning of a paste whose end has not arrived. */
+  #unfinished = '';
+
+  /** Returns the keys and the complete pastes, in order. */
+  split(input: string): (string | Paste)[] {
+    // The user must be able to quit if the end never arrives.
+    const [typed = '', ...pastes] = (input === CTRL_C ? input : this.#unfinished + input).split(PASTE_START);
+    this.#unfinished = '';
+    const inputs: (string | Paste)[][] = [keysOf(typed)];
+    for (const text of pastes) {
+      const end = text.indexOf(PASTE_END);
+      if (end < 0) this.#unfinished = PASTE_START + text;
+      else
+        inputs.push(
+          [{ pasted: text.slice(0, end).replace(/\p{Cc}+/gu, ' ') }],
+          keysOf(text.slice(end + PASTE_END.length)),
+        );
+    }
+    return inputs.flat();
+  }
+}
+
 /** Returns a printable character as it is, and any other key by its name. Unknown keys are dropped. */
-export function keysOf(input: string): string[] {
+function keysOf(input: string): string[] {
   return (input.match(KEY) ?? []).flatMap((key) => {
     if (!/^\p{Cc}/u.test(key)) return key;
     return NAMES[key.length > 1 ? key.slice(2) : key] ?? [];

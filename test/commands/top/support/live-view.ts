@@ -11,6 +11,9 @@ export const ESC = '\u001b';
 export const DOWN = '\u001b[B';
 export const END = '\u001b[F';
 export const CLEAR = '\u0015';
+export const ASKED = /to confirm: /;
+
+export const pasted = (text: string): string => `\u001b[200~${text}\u001b[201~`;
 
 export class LiveView implements AsyncDisposable {
   readonly screen = new TerminalScreen();
