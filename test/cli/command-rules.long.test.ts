@@ -337,7 +337,8 @@ describe('a selection', () => {
     await prepare(`${add} --topic shop.orders --topic *`);
     await prepare(`${add} --topic shop. --resource-pattern-type prefixed`);
     const names = async () => (await kts('acls --principal shop')).stdout.match(/name=[^,]+/g)?.sort() ?? [];
-    await prepare(`acls --remove --principal shop --topic ${topic} --force`);
+    const { stderr } = await kts(`acls --remove --principal shop --topic ${topic} --force`);
+    expect(stderr.match(/name=[^,]+(?=.*still apply)/g)?.sort()).toEqual(['name=*', 'name=shop.']);
     expect(await names()).toEqual(['name=*', 'name=shop.']);
     await prepare('acls --remove --principal shop --topic shop.orders --resource-pattern-type match --force');
     expect(await names()).toEqual([]);

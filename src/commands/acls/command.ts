@@ -66,9 +66,7 @@ export default class Acls extends Command<AclsResult> {
         return { added: this.#checked(await addAclBatches(client, batches, this.#dryRun)) };
       }
       const isListed = options.has('principal');
-      const rules = isListed
-        ? (await listRules(client, options, word, false)).flatMap((listed) => listed.rules)
-        : rulesOf(options, word);
+      const rules = isListed ? await this.#rulesOfPrincipals(client, word) : rulesOf(options, word);
       const how = { dryRun: this.#dryRun, force: options.has('force') };
       const removed = await (isListed ? removeListed : removeRules)(context, client, rules, how);
       if (!this.strict && removed.removed.length === 0 && removed.failure === undefined)
@@ -79,6 +77,18 @@ export default class Acls extends Command<AclsResult> {
     } finally {
       client.cluster.close();
     }
+  }
+
+  /** Returns the principals' rules that name the resources, and warns of the broader ones, which still apply afterwards. */
+  async #rulesOfPrincipals(client: AdminClient, word: string | undefined): Promise<ResourceAcls[]> {
+    const list = async (reach: 'naming' | 'applying') =>
+      (await listRules(client, this.options, word, false, reach)).flatMap((listed) => listed.rules);
+    const [naming, applying] = await Promise.all([list('naming'), list('applying')]);
+    const textsOf = (rules: readonly ResourceAcls[]) => new Set(rules.map(({ resource }) => resourceText(resource)));
+    for (const kept of textsOf(applying).difference(textsOf(naming))) {
+      this.report(`the rules for ${kept} still apply; to remove them, give that name and --resource-pattern-type`);
+    }
+    return naming;
   }
 
   async #checkAccess(client: AdminClient, word: string | undefined): Promise<Access[]> {

@@ -20,16 +20,17 @@ function coversPattern({ name, pattern }: Resource, wanted: Resource): boolean {
   return name === '*' || (pattern === 'PREFIXED' && wanted.name.startsWith(name));
 }
 
-/** A list includes the wildcard and prefixed rules that apply to a resource. A removal takes only those that name it. */
+/** Returns the rules that name the resources, and with the reach `applying` also the wildcard and prefixed rules for them. */
 export async function listRules(
   client: AdminClient,
   options: ParsedOptions,
   word: string | undefined,
   isStrict: boolean,
+  reach: 'naming' | 'applying' = 'applying',
 ): Promise<ListedRules[]> {
   // Kafka's tool lists only the literal rules, although wildcard and prefixed rules apply too.
   const isExact = isStrict || options.has('resource-pattern-type');
-  const includesBroader = !isExact && !options.has('remove');
+  const includesBroader = !isExact && reach === 'applying';
   const named = resourcesOf(options, word);
   // A star by itself is the name of the wildcard resource.
   const isPattern = ({ name }: Resource) => !isExact && name !== '*' && name.includes('*');

@@ -22,7 +22,7 @@ function parseJsonHeader(text: string): EncodedHeader {
     if (bytes.toString('base64') === base64) return { key: Buffer.from(key), value: bytes };
   }
   throw usageError(
-    'invalid header in JSON',
+    `invalid header '${text}'`,
     'use {"key":"NAME","value":"TEXT"}, or {"base64":"…"} or null as the value',
   );
 }

@@ -26,7 +26,7 @@ export const consoleProducerTable = tool({
     value(
       '--header',
       'NAME=VALUE',
-      'a header of every record, also as NAME:VALUE or as --output json prints it; may be repeated',
+      'a header of every record, also as NAME:VALUE or {"key":NAME,"value":{"base64":DATA}}; may be repeated',
       {
         short: '-H',
         many: true,

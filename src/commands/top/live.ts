@@ -190,6 +190,7 @@ export class LiveTop implements Desk {
     if (name === 'ctrl-c' || name === 'ctrl-d') return this.#stopped.cancel();
     if (name === 'ctrl-z') return this.#display.suspend();
     if (name === 'ctrl-l') return this.#display.forget();
+    if (name === 'ctrl-y') return this.#copyCommand(content);
     const step = stepOf(name, frame.height);
     // The arrow keys still scroll a preview while its question is open.
     const scrolls = step !== undefined && name.length > 1 && place.page.isModal;
@@ -216,9 +217,14 @@ export class LiveTop implements Desk {
     return [...(selected?.keys?.() ?? []), ...keys].filter(({ isChange }) => !(isChange && this.session.isReadOnly));
   }
 
-  #generalKeys(place: Place, { command, sections }: Content, own: readonly Binding[]): Binding[] {
+  #copyCommand({ command }: Content): void {
+    if (command) this.copy(this.session.commandLine(command), 'the command');
+  }
+
+  #generalKeys(place: Place, content: Content, own: readonly Binding[]): Binding[] {
     const { page } = place;
-    const copy = () => command && this.copy(this.session.commandLine(command), 'the command');
+    const { command, sections } = content;
+    const copy = () => this.#copyCommand(content);
     if (page.isModal) return [key('Y', '', copy)];
     const togglePause = () => {
       this.isPaused = !this.isPaused;

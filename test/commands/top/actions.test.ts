@@ -19,7 +19,7 @@ it("skips the record at a group's offset, and resets the group", async () => {
   const before = await shop.state();
   await view.do(/BROKER/, 'g', ENTER, ENTER, /billing has not committed.*王小明/s);
   expect(await view.do('x', ASKED)).toMatch(/Skip offset 2 of payments-0.*payments +0 +2 +3 +\+1/s);
-  await view.do('no', ENTER, /王小明/);
+  await view.do(ENTER, /王小明.*nothing was changed/s);
   expect(await shop.state()).toEqual(before);
   await view.do('x', ASKED, YES, DONE, ENTER, /payments-0 +3 +4 +1/);
   await view.do('R', 'earliest', ENTER, ASKED, YES, DONE, ESC, /payments-0 +0 +4 +4/);
@@ -138,7 +138,7 @@ it('takes only the name of a topic as the confirmation to delete it', async () =
 it('gives pasted text to a prompt, and never takes it as keys', async () => {
   await using view = new LiveView(shop.env, 'payments');
   expect(await view.do(/records, newest/, pasted('ORDER-77 q\r'), /needs a prompt/)).toMatch(/records, newest/);
-  await view.do('t', '/', ...pasted('payments-dlt').split(/(?=ments|~$)/), ENTER, /> payments-dlt/);
+  await view.do('t', '/', ...pasted('payments-dlt\n').split(/(?=ments|~$)/), ENTER, /> payments-dlt/);
 });
 
 it('shows the whole name of the selected topic', async () => {

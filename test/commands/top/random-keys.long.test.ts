@@ -7,7 +7,7 @@ import { CLEAR, DOWN, END, ENTER, ESC, LiveView, pasted } from './support/live-v
 import { type Shop, startShop } from './support/shop.ts';
 
 const STEPS = 250;
-/** Neither `q` nor `y` is among these. */
+/** These can neither quit nor spell a confirmation. */
 const KEYS = [
   ...'atgbcjkspfrmlnexRPCGWLEDY+@/:?',
   ...[
@@ -66,7 +66,7 @@ async function play(view: LiveView, seed: number, afterKey: readonly string[]): 
   return headers;
 }
 
-it.each([1, 2, 3, 4])('changes nothing without a y, with seed %i', async (seed) => {
+it.each([1, 2, 3, 4])('changes nothing without a confirmation, with seed %i', async (seed) => {
   const before = await shop.state();
   {
     await using view = new LiveView(shop.withEditor("text + 'more'"));

@@ -80,24 +80,29 @@ class ChangePage implements Page {
 
   async #ask(question: string): Promise<boolean> {
     if (this.#isStopping) return false;
-    const { destroys, editAgain } = this.#change;
+    const { editAgain } = this.#change;
+    // The name is typed once, even if the command asks again after a warning.
+    const destroys = this.#question === '' ? this.#change.destroys : undefined;
     const wanted = destroys ?? 'yes';
     const others = editAgain === undefined ? DECLINING : [...DECLINING, 'edit'];
     this.#question = question;
     this.#step = 'asking';
-    const answer = await this.#desk.ask({
+    const typed = await this.#desk.ask({
       label: destroys === undefined ? 'Type yes to confirm' : "Type the topic's name to confirm",
-      help: editAgain === undefined ? '' : 'type edit to edit again',
+      help: `ctrl-y copy command${editAgain === undefined ? '' : '  type edit to edit again'}`,
       check: (text) => {
         if (text !== wanted && !others.includes(text))
           throw usageError(`type ${wanted} to confirm, or press Esc to cancel`);
       },
     });
     if (this.#isStopping) return false;
-    this.#step = answer === wanted ? 'running' : 'failed';
-    if (answer === wanted) return true;
-    if (answer === 'edit') this.#editAgain().catch((error: unknown) => this.#desk.notify(errorText(error)));
-    else this.#close();
+    this.#step = typed === wanted ? 'running' : 'failed';
+    if (typed === wanted) return true;
+    if (typed === 'edit') this.#editAgain().catch((error: unknown) => this.#desk.notify(errorText(error)));
+    else {
+      this.#close();
+      this.#desk.notify('cancelled; nothing was changed');
+    }
     return false;
   }
 

@@ -84,6 +84,7 @@ function partitionRow(desk: Desk, group: GroupDelay, delay: PartitionDelay): Row
   };
   return {
     id: partitionText(delay),
+    name: partitionText(delay),
     cells: () => [partitionText(delay), committed ?? null, end ?? null, ...delayCells(delay), memberText()],
     keys: () => [key('enter', 'next record, to read or skip', open), resetKey(desk, 'r', group, delay)],
   };

@@ -1,4 +1,5 @@
 /** Draws one frame of the live view. A frame has exactly as many lines as the screen, and none reaches the last column. */
+import { stripVTControlCharacters } from 'node:util';
 import { printable } from '../../../base/printable.ts';
 import { cellText } from '../../../cli/show/cell-text.ts';
 import { fitTable, shortened } from '../../../cli/show/fit-table.ts';
@@ -114,7 +115,8 @@ function drawSections(
 /** Returns the name of the selected row, unless the table shows all of it. */
 function cutName(selected: Row | undefined, table: readonly string[], width: number): Line[] {
   const name = selected?.name;
-  if (name === undefined || table.some((line) => line.includes(`> ${printable(name)} `))) return [];
+  if (name === undefined || table.some((line) => stripVTControlCharacters(line).includes(`> ${printable(name)} `)))
+    return [];
   return wrapLine([['name', name]], width);
 }
 

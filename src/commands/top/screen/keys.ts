@@ -8,7 +8,7 @@ const NAMES: Readonly<Record<string, string>> = {
   ...{ '1~': 'home', '7~': 'home', '4~': 'end', '8~': 'end', '5~': 'pageup', '6~': 'pagedown' },
   ...{ '\r': 'enter', '\n': 'enter', '\t': 'tab', '\u001b': 'esc', '\u007f': 'backspace', '\b': 'backspace' },
   ...{ '\u0002': 'pageup', '\u0006': 'pagedown', '\u0003': 'ctrl-c', '\u0004': 'ctrl-d' },
-  ...{ '\u000c': 'ctrl-l', '\u0015': 'ctrl-u', '\u0017': 'ctrl-w', '\u001a': 'ctrl-z' },
+  ...{ '\u000c': 'ctrl-l', '\u0015': 'ctrl-u', '\u0017': 'ctrl-w', '\u0019': 'ctrl-y', '\u001a': 'ctrl-z' },
 };
 
 const PASTE_START = '\u001b[200~';
@@ -19,6 +19,8 @@ export interface Paste {
   /** The pasted text on one line. */
   readonly pasted: string;
 }
+
+const oneLine = (text: string): string => (text.match(/\P{Cc}+/gu) ?? []).join(' ');
 
 export class InputSplitter {
   /** The beginning of a paste whose end has not arrived. */
@@ -33,11 +35,7 @@ export class InputSplitter {
     for (const text of pastes) {
       const end = text.indexOf(PASTE_END);
       if (end < 0) this.#unfinished = PASTE_START + text;
-      else
-        inputs.push(
-          [{ pasted: text.slice(0, end).replace(/\p{Cc}+/gu, ' ') }],
-          keysOf(text.slice(end + PASTE_END.length)),
-        );
+      else inputs.push([{ pasted: oneLine(text.slice(0, end)) }], keysOf(text.slice(end + PASTE_END.length)));
     }
     return inputs.flat();
   }

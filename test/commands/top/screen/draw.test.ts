@@ -11,7 +11,13 @@ const plain = (_: unknown, text: string) => text;
 const text = fc.string({ unit: fc.constantFrom(...'ab 值🎉\u001b\n\t\u009b'), maxLength: 150, size: 'max' });
 const size = fc.record({ columns: fc.integer({ min: 10, max: 200 }), rows: fc.integer({ min: 1, max: 60 }) });
 
-function draw(content: Content, other: string, screenSize: { columns: number; rows: number }, index = 0) {
+function draw(
+  content: Content,
+  other: string,
+  screenSize: { columns: number; rows: number },
+  index = 0,
+  paint = plain,
+) {
   const keysFor = () => [{ key: 'k', label: other }];
   const screen = {
     header: [other],
@@ -22,7 +28,7 @@ function draw(content: Content, other: string, screenSize: { columns: number; ro
     status: [other],
     keysFor,
   };
-  return drawScreen({ ...screen, cursor: { ...START, index } }, screenSize, plain).lines;
+  return drawScreen({ ...screen, cursor: { ...START, index } }, screenSize, paint).lines;
 }
 
 it("fills the screen's height, never uses the last column, and escapes control characters", async () => {
@@ -45,6 +51,20 @@ it('keeps the selected row and its heading visible', () => {
     expect(draw(content, '', { columns: 80, rows: 24 }, index).join('\n')).toMatch(
       new RegExp(`NAME.*> row-${index}\\n.*${index + 1}/100`, 's'),
     );
+});
+
+it('repeats the name of the selected row only if the table cuts it, also with colours', () => {
+  const rows = ['orders', 'long'.repeat(18)].map((name) => ({ id: name, name, cells: () => [name, 1_000_000] }));
+  const columns = [
+    { head: 'NAME', key: 'name', mark: () => 'name' as const },
+    { head: 'RECORDS', key: 'records' },
+  ];
+  const coloured = (_: unknown, part: string) => `\u001b[36m${part}\u001b[39m`;
+  const counts = rows.map(({ name }, index) => {
+    const lines = draw({ summary: [], sections: [{ columns, rows }] }, '', { columns: 80, rows: 24 }, index, coloured);
+    return lines.filter((line) => line.includes(name)).length;
+  });
+  expect(counts).toEqual([1, 1]);
 });
 
 it('wraps text between words, and loses no character', () => {
