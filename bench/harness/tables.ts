@@ -83,6 +83,14 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Resident memory, last minute | {retention-memory-last.kts} MB | {retention-memory-last.rival} MB |
 | A quiet client's p99, worst minute | {retention-p99-worst.kts} ms | {retention-p99-worst.rival} ms |
 `,
+  'cpu-leads': `
+| Load | kts | Kafka | kts as a share of Kafka | Target | A bare server |
+| Produce, seconds per GB | {gb-produce-cpu.kts} | {gb-produce-cpu.rival} | {gb-produce-cpu.ratio} | 0.3 | {gb-produce-bare.kts} |
+| \`kts producer-perf-test\`, seconds per GB | {gb-perf-cpu.kts} | {gb-perf-cpu.rival} | {gb-perf-cpu.ratio} | 0.5 | |
+| One record per request, µs | {request-produce-cpu.kts} | {request-produce-cpu.rival} | {request-produce-cpu.ratio} | 0.33 | {request-produce-bare.kts} |
+| The same at 1,000 requests per second, µs | {paced-cpu.kts} | {paced-cpu.rival} | {paced-cpu.ratio} | 0.4 | {paced-bare.kts} |
+| Warm fetch, seconds per GB | {gb-fetch-cpu.kts} | {gb-fetch-cpu.rival} | {gb-fetch-cpu.ratio} | 0.5 | {sendfile-loop.kts} |
+`,
   'cpu-per-gb': `
 | Load | kts, event loop | kts, process | Kafka | MB/s, kts / Kafka |
 | Produce | {gb-produce-loop.kts} | {gb-produce-cpu.kts} | {gb-produce-cpu.rival} | {gb-produce-rate.kts} / {gb-produce-rate.rival} |
@@ -152,6 +160,12 @@ export const TABLES: Readonly<Record<string, string>> = {
 | 100 | {cluster-light-100-p50.kts} / {cluster-light-100-p50.rival} ms | {cluster-light-100-p99.kts} / {cluster-light-100-p99.rival} ms | {cluster-light-100-cpu.kts} / {cluster-light-100-cpu.rival} |
 | 3,000 | {cluster-light-3000-p50.kts} / {cluster-light-3000-p50.rival} ms | {cluster-light-3000-p99.kts} / {cluster-light-3000-p99.rival} ms | {cluster-light-3000-cpu.kts} / {cluster-light-3000-cpu.rival} |
 | 10,000, without records | | | {cluster-idle-cpu.kts} |
+`,
+  everyday: `
+| Measurement | kts | Kafka |
+| CPU time of the three nodes per record | {cluster-everyday-cpu.kts} µs | {cluster-everyday-cpu.rival} µs |
+| Median latency | {cluster-everyday-p50.kts} ms | {cluster-everyday-p50.rival} ms |
+| p99 | {cluster-everyday-p99.kts} ms | {cluster-everyday-p99.rival} ms |
 `,
   sustained: `
 | Measurement | kts | Kafka |
