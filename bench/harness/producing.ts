@@ -143,3 +143,18 @@ export async function fill(port: number, shape: BatchShape, records: number): Pr
     connection.close();
   }
 }
+
+/** Opens a connection for each frame and sends that frame once, before it calls `use`. Closes the connections afterwards. */
+export async function withProducers<T>(
+  frames: readonly Buffer[],
+  connect: () => Promise<WireConnection>,
+  use: (producers: readonly { connection: WireConnection; frame: Buffer }[]) => Promise<T>,
+): Promise<T> {
+  const producers = await Promise.all(frames.map(async (frame) => ({ connection: await connect(), frame })));
+  try {
+    for (const { connection, frame } of producers) await produceFirst(connection, frame);
+    return await use(producers);
+  } finally {
+    for (const { connection } of producers) connection.close();
+  }
+}

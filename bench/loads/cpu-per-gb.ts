@@ -9,7 +9,7 @@ import { kts } from '../harness/contest.ts';
 import { measureCopyLoop } from '../harness/copy-loop.ts';
 import { fetchRepeatedly } from '../harness/fetching.ts';
 import { checkRecordCount, range } from '../harness/offsets.ts';
-import { type BatchShape, jsonLine, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
+import { type BatchShape, jsonLine, produceFrame, produceTimes, withProducers } from '../harness/producing.ts';
 import { GIGABYTE, loadIntoPageCache, MEGABYTE, mainThreadCpuSeconds, run } from '../harness/programs.ts';
 import { COST, leadOf, type Row } from '../harness/rows.ts';
 import type { Readings, Session, SharedLoad } from '../harness/session.ts';
@@ -94,22 +94,14 @@ async function sendBatches(
 ): Promise<[Readings, number]> {
   const batchBytes = shape.records * shape.recordBytes;
   const count = Math.ceil((session.count(megabytes) * MEGABYTE) / batchBytes / PRODUCERS);
-  const producers = await Promise.all(
-    range(PRODUCERS).map(async (partition) => ({
-      connection: await connect(),
-      frame: produceFrame({ ...shape, topic, partition }),
-    })),
-  );
-  try {
-    for (const { connection, frame } of producers) await produceFirst(connection, frame);
+  const frames = range(PRODUCERS).map((partition) => produceFrame({ ...shape, topic, partition }));
+  return withProducers(frames, connect, async (producers) => {
     const readings = await costOf(server, key, async () => {
       await Promise.all(producers.map((one) => produceTimes(one.connection, one.frame, { count, inFlight: 5 })));
       return PRODUCERS * count * batchBytes;
     });
     return [readings, PRODUCERS * (count + 1) * shape.records];
-  } finally {
-    for (const { connection } of producers) connection.close();
-  }
+  });
 }
 
 function produce(load: Produce): SharedLoad {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { besideBareServer, type Server } from '../harness/bare-server.ts';
 import { range } from '../harness/offsets.ts';
-import { checkProduced, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
+import { checkProduced, produceFirst, produceFrame, produceTimes, withProducers } from '../harness/producing.ts';
 import { mainThreadCpuSeconds } from '../harness/programs.ts';
 import { COST, leadOf } from '../harness/rows.ts';
 import type { Session, SharedLoad } from '../harness/session.ts';
@@ -24,14 +24,8 @@ async function sendOneAtATime(
   connect: () => Promise<WireConnection>,
 ): Promise<{ process: number; loop: number }> {
   const count = Math.ceil(session.count(REQUESTS) / CONNECTIONS);
-  const producers = await Promise.all(
-    range(CONNECTIONS).map(async (partition) => ({
-      connection: await connect(),
-      frame: produceFrame({ ...ONE_RECORD, topic, partition }),
-    })),
-  );
-  try {
-    for (const { connection, frame } of producers) await produceFirst(connection, frame);
+  const frames = range(CONNECTIONS).map((partition) => produceFrame({ ...ONE_RECORD, topic, partition }));
+  return withProducers(frames, connect, async (producers) => {
     const [cpuBefore, loopBefore] = [server.cpuSeconds(), mainThreadCpuSeconds(server.pid)];
     await Promise.all(producers.map((one) => produceTimes(one.connection, one.frame, { count, inFlight: 1 })));
     const each = (seconds: number): number => (seconds * 1e6) / (count * CONNECTIONS);
@@ -39,9 +33,7 @@ async function sendOneAtATime(
       process: each(server.cpuSeconds() - cpuBefore),
       loop: each(mainThreadCpuSeconds(server.pid) - loopBefore),
     };
-  } finally {
-    for (const { connection } of producers) connection.close();
-  }
+  });
 }
 
 export function requestCost(route: Route): SharedLoad {
