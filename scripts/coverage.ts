@@ -1,6 +1,6 @@
 /**
  * `npm run coverage [-- REPORT.json]`: prints the branch coverage of the folders that move users' data, and the error
- * paths that no test has taken. With a report of an earlier run, it runs no tests. See docs/internals/testing.md.
+ * paths that no test has taken. With a report of an earlier run, it runs no tests. See internals/testing.md.
  */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

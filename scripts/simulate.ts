@@ -1,4 +1,4 @@
-/** `npm run simulate`: see docs/internals/testing.md. */
+/** `npm run simulate`: see internals/testing.md. */
 import { main } from '../test/simulation/command.ts';
 import { SeedRunner } from '../test/simulation/seed-runner.ts';
 

@@ -71,7 +71,7 @@ function describeDefault(name: string, { spec }: Field, fact: FieldFact | undefi
   return 'none declared';
 }
 
-const NOT_RECORDED = 'an API is added with its facts: docs/internals/testing.md, "Following the next Kafka"';
+const NOT_RECORDED = 'an API is added with its facts: internals/testing.md, "Following the next Kafka"';
 
 describe('the schemas and the recorded facts', () => {
   it('cover the same messages', () => {

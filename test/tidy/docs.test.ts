@@ -90,7 +90,7 @@ it('is referred to only by pages that exist', () => {
 });
 
 it('draws the imports that the code has', () => {
-  const diagram = /^## Layers$[\s\S]*?^flowchart TD\n([^`]*)/m.exec(read('docs/internals/architecture.md'))?.[1] ?? '';
+  const diagram = /^## Layers$[\s\S]*?^flowchart TD\n([^`]*)/m.exec(read('internals/architecture.md'))?.[1] ?? '';
   const arrows = diagram
     .trim()
     .split('\n')

@@ -1,6 +1,6 @@
 /**
  * Checks what a plain node loads before it serves its first client. Every module slows every start, so code for later
- * requests is loaded afterwards (docs/internals/architecture.md, "Start and stop").
+ * requests is loaded afterwards (internals/architecture.md, "Start and stop").
  */
 import { expect, it } from 'vitest';
 import { readSource } from './tree.ts';

@@ -6,7 +6,7 @@ import type { QueryRequest, QueryResponse } from './evaluate.ts';
 import { DUCKDB_HINT, KEYWORD_HINT, sqlError } from './sql-error.ts';
 
 const MALFORMED_HINT = "if some records are not JSON, use JSON(msg, 'name'), which is null for them";
-const FUNCTION_HINT = `docs/reference/records/queries.md lists the supported functions; ${DUCKDB_HINT}`;
+const FUNCTION_HINT = `docs/guides/records/queries.md lists the supported functions; ${DUCKDB_HINT}`;
 const HINTS: readonly (readonly [start: string, hint: string])[] = [
   ['no such column', 'describe TOPIC lists the columns; a subquery passes on only those that it selects'],
   ['no such function: age', 'subtract the times, or use extract(year from age(a, b)) or timestampdiff(month, b, a)'],
@@ -53,7 +53,7 @@ export class QueryProcess implements Disposable {
     if (end === 'disk') return this.#diskError('half of the free space is used up');
     const limit = end === 'timeout' ? `time limit of ${limitMs / 1000} s` : 'memory limit';
     return new KtsError(`the query exceeded the ${limit}`, {
-      hint: `${FEWER_RECORDS}, or see "Memory and joins" in docs/reference/records/queries.md`,
+      hint: `${FEWER_RECORDS}, or see "Memory and joins" in docs/guides/records/queries.md`,
     });
   }
 

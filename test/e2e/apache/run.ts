@@ -1,5 +1,5 @@
 /**
- * Runs Apache Kafka's own integration tests against kts nodes. See docs/internals/testing.md.
+ * Runs Apache Kafka's own integration tests against kts nodes. See internals/testing.md.
  *
  *   npm run test:apache -- [--ci] [--jobs N] [--output DIRECTORY] [CLASS[#METHOD_REGEX]...]
  *   npm run test:apache -- --fetch

@@ -51,8 +51,8 @@ describe('the manifest', () => {
     expect(Object.entries(all).filter(([, version]) => !/^\d+\.\d+\.\d+(?:-build\d+)?$/.test(version))).toEqual([]);
   });
 
-  it('gives the reason for each dependency in docs/internals/dependencies.md', () => {
-    const reasons = read('docs/internals/dependencies.md');
+  it('gives the reason for each dependency in internals/dependencies.md', () => {
+    const reasons = read('internals/dependencies.md');
     const { dependencies, optionalDependencies, peerDependencies, devDependencies } = manifest;
     const names = [dependencies, optionalDependencies, peerDependencies, devDependencies, siteDependencies].flatMap(
       Object.keys,

@@ -1,6 +1,6 @@
 /**
  * The manifest of a backup: the state of the cluster, and the offsets that the records files cover. It contains no file
- * names, so it cannot refer to anything outside of the directory. docs/internals/backup-format.md describes the format.
+ * names, so it cannot refer to anything outside of the directory. docs/reference/backup-format.md describes the format.
  */
 
 import { GAP_REASONS, GAP_SUBJECTS, type Gap } from '../../../admin/completeness/gap.ts';

@@ -1,5 +1,5 @@
 /**
- * The comparison of values that filters and SQL share. docs/reference/records/queries.md states its rules. A value is
+ * The comparison of values that filters and SQL share. docs/guides/records/queries.md states its rules. A value is
  * what `JsonDocument` returns, and an operand is the other side of the comparison, prepared once for all records.
  * Values that cannot be compared are an error, not false. `try(condition)` makes that error null.
  */

@@ -1,4 +1,4 @@
-/** The rules of docs/reference/records/queries.md, and that filters and SQL select the same records by them. */
+/** The rules of docs/guides/records/queries.md, and that filters and SQL select the same records by them. */
 
 import { describe, expect, it, vi } from 'vitest';
 import { compileFilter } from '../../../../src/admin/records/filter/filter.ts';
