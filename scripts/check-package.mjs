@@ -46,7 +46,7 @@ check('the tarball holds the build with its types, the pages, the examples, and 
   const names = packed.files.map((file) => file.path);
   const stray = names.filter(
     (name) =>
-      !/^(?:bin\/kts\.js|dist\/.+\.(?:js|cjs|d\.c?ts|wasm\.br)|dist\/addons\/(?:dashboard|lab)\/(?:app\.css|assets\.json|icon\.svg)|dist\/THIRD-PARTY-NOTICES|docs\/.+\.(?:md|png)|examples\/.+\.(?:[cm]?[jt]s|json|md|conf|go|mod|py|java|xml)|CHANGELOG\.md|CONTRIBUTING\.md|LICENSE|SECURITY\.md|README(?:\.zh-CN)?\.md|package\.json)$/.test(
+      !/^(?:bin\/kts\.js|dist\/.+\.(?:js|cjs|d\.c?ts|wasm\.br)|dist\/addons\/(?:dashboard|lab)\/(?:app\.css|assets\.json|icon\.svg)|dist\/THIRD-PARTY-NOTICES|docs\/.+\.(?:md|png)|examples\/.+\.(?:[cm]?[jt]s|json|md|conf|go|mod|py|java|xml)|CHANGELOG\.md|LICENSE|SECURITY\.md|README(?:\.zh-CN)?\.md|package\.json)$/.test(
         name,
       ),
   );

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { defineConfig } from 'vitepress';
 import { bundleNotices, writeNotices } from '../../scripts/build/notices.ts';
 import { AnchorCheck, githubSlug } from './anchors.ts';
+import { appendGenerated } from './generated.ts';
 import { DOCS, rewriteLinks } from './links.ts';
 import { sidebars } from './sidebar.ts';
 
@@ -41,6 +42,7 @@ export default defineConfig({
         const render = markdown.renderer.rules[name]!;
         markdown.renderer.rules[name] = (...input) => render(...input).replaceAll('{{', '&#123;&#123;');
       }
+      appendGenerated(markdown);
       rewriteLinks(markdown, repository && `${repository}/blob/${GITHUB_SHA || 'HEAD'}`);
       const renderFence = markdown.renderer.rules.fence!;
       markdown.renderer.rules.fence = (tokens, index, ...rest) =>
@@ -77,7 +79,7 @@ export default defineConfig({
     nav: [
       { text: 'Guides', link: '/', activeMatch: '^/(guides/|$)' },
       { text: 'Commands', link: '/reference/commands', activeMatch: '^/reference/commands' },
-      { text: 'Reference', link: '/reference/', activeMatch: '^/reference/(?!commands)' },
+      { text: 'Reference', link: '/reference/configuration', activeMatch: '^/reference/(?!commands)' },
     ],
     sidebar: sidebars(),
     outline: [2, 3],
@@ -89,8 +91,8 @@ export default defineConfig({
         miniSearch: {
           searchOptions: {
             combineWith: 'AND',
-            // Ranks the guides above the reference, and the maintainers' pages last.
-            boostDocument: (id: string) => (id.includes('/guides/') ? 2 : id.includes('/internals/') ? 0.5 : 1),
+            // Ranks the guides above the reference.
+            boostDocument: (id: string) => (id.includes('/guides/') ? 2 : 1),
           },
         },
       },

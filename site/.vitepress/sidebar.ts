@@ -11,7 +11,7 @@ export function sidebars(): DefaultTheme.SidebarMulti {
   // Among prefixes of the same depth, VitePress takes the first that matches.
   return {
     '/reference/commands': groupsByRow('reference/commands.md'),
-    '/reference/': [...manual.filter(({ text }) => text === 'Reference'), ...groupsByRow('reference/README.md')],
+    '/reference/': [...manual.filter(({ text }) => text === 'Reference'), ...groupsByRow('README.md')],
     '/': manual,
   };
 }
@@ -43,7 +43,7 @@ function collapse(groups: Item[], index: string): Item[] {
 function itemsOf(markdown: string, index: string): Item[] {
   return Array.from(markdown.matchAll(/\[([^\]]+)\]\(([^)#]+)\.md\)/g), ([, text, target]) => ({
     text: text.replaceAll('`', ''),
-    link: path.posix.join('/', path.posix.dirname(index), target).replace(/README$/, ''),
+    link: path.posix.join('/', path.posix.dirname(index), target),
   }));
 }
 

@@ -3,10 +3,12 @@
  * -u`.
  */
 import fs from 'node:fs';
+import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { FOLDER, FRONT_PAGE, frontPage, notesOf, pageFile, referencePage } from '../../scripts/reference/commands.ts';
+import { siteText } from '../../scripts/reference/site-text.ts';
 import { ALL_TABLES } from '../../src/commands/all-options.ts';
 import { tailTable } from '../../src/commands/tail/options.ts';
-import { FOLDER, FRONT_PAGE, frontPage, notesOf, pageFile, referencePage } from './reference-pages.ts';
 
 describe('docs/reference/commands', () => {
   it.each(ALL_TABLES.map((table) => [table.name, table] as const))('%s', async (name, table) => {
@@ -23,7 +25,14 @@ describe('docs/reference/commands', () => {
   });
 
   it('preserves the notes of a page', () => {
-    expect(notesOf(referencePage(tailTable))).toContain('kts tail -n 5');
+    expect(notesOf(referencePage(tailTable))).toContain('separated by tabs');
     expect(notesOf('no marks')).toBe('');
   });
+});
+
+it("has a page for each text that the site appends, and leaves a command's options to the site", () => {
+  const texts = siteText();
+  expect([...texts.keys()].filter((page) => !fs.existsSync(path.join(FOLDER, '../..', page)))).toEqual([]);
+  expect(texts.get('reference/commands/tail.md')).toContain('| `--follow');
+  expect(referencePage(tailTable)).not.toContain('| `--follow');
 });

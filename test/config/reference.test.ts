@@ -91,7 +91,10 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_COMMAND', 'The command name that `server-start` shows in its suggestions. `npm start` sets it.'],
   ['KTS_STACK', 'Prints the stack trace of an error, and Node.js warnings.'],
   ['KTS_SOURCE', 'In a checkout, runs the TypeScript sources instead of the build.'],
-  ['KAFKA_*', 'Broker keys for a node without a properties file; see [Containers](deploy/image.md#variables).'],
+  [
+    'KAFKA_*',
+    'Broker keys for a node without a properties file; see [Containers](../guides/deploy/containers.md#variables).',
+  ],
   ['KAFKA_OPTS', 'Java system properties; see [JVM options](#jvm-options).'],
   ['CLUSTER_ID', 'The cluster id with which a node that is configured by variables formats a new data directory.'],
   ['LOG_DIR', 'The directory of `server.log`. A background node defaults to `$XDG_STATE_HOME/kts/logs`.'],
@@ -118,7 +121,7 @@ and \`_JAVA_OPTIONS\`, in increasing order of precedence. Commands read only \`K
 | Option | Effect |
 |---|---|
 | \`-Djava.security.auth.login.config\` | The JAAS file. It can refer to any other system property as \`\${name}\`. |
-| \`-Djava.security.krb5.*\`, \`-Dsun.security.krb5.principal\` | The [Kerberos configuration](deploy/kerberos.md#system-properties-and-variables). |
+| \`-Djava.security.krb5.*\`, \`-Dsun.security.krb5.principal\` | The [Kerberos configuration](../guides/deploy/kerberos.md#system-properties-and-variables). |
 | \`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls\` | The JWKS URLs that a listener may use. |
 | \`-Dhttp.proxyHost\`, \`-Dhttps.proxyHost\`, \`….proxyPort\`, \`-Dhttp.nonProxyHosts\` | The proxy for the identity provider. |
 | \`-Djavax.net.ssl.trustStore\`, \`….trustStorePassword\`, \`….trustStoreType\` | The trust store, where no \`ssl.truststore.*\` key names one. |

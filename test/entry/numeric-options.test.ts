@@ -4,9 +4,9 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { exportsOf } from '../../scripts/reference/declarations.ts';
 import * as kts from '../../src/entry/client.ts';
 import { SchemaRegistry } from '../../src/entry/schemas.ts';
-import { exportsOf } from '../client/support/declarations.ts';
 import { freePort } from '../support/free-port.ts';
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];

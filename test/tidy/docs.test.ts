@@ -5,9 +5,10 @@ import { expect, it } from 'vitest';
 import { folderOf, importsOf, listFiles, ROOT } from './tree.ts';
 
 const DOCS = listFiles('docs').filter((file) => file.endsWith('.md'));
+const INTERNALS = listFiles('internals').filter((file) => file.endsWith('.md'));
 const FOLDER_PAGES = listFiles('src').filter((file) => file.endsWith('.md'));
 const ROOT_PAGES = ['README.md', 'README.zh-CN.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'SECURITY.md'];
-const PAGES = [...ROOT_PAGES, ...DOCS, ...FOLDER_PAGES];
+const PAGES = [...ROOT_PAGES, ...DOCS, ...INTERNALS, ...FOLDER_PAGES];
 
 const exists = (file: string) => fs.existsSync(path.join(ROOT, file));
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), 'utf8');
@@ -47,19 +48,19 @@ it('has no broken link', () => {
 });
 
 it('lists every page in the index', () => {
-  const listed = new Set(
-    ['docs/README.md', 'docs/reference/README.md', 'docs/reference/commands.md']
-      .flatMap(linksOf)
-      .map(({ file }) => file),
-  );
+  const listed = new Set(['docs/README.md', 'docs/reference/commands.md'].flatMap(linksOf).map(({ file }) => file));
   expect(DOCS.filter((page) => page !== 'docs/README.md' && !listed.has(page))).toEqual([]);
+});
+
+it('lists every page of the internals in CONTRIBUTING.md', () => {
+  const listed = new Set(linksOf('CONTRIBUTING.md').map(({ file }) => file));
+  expect(INTERNALS.filter((page) => !listed.has(page))).toEqual([]);
 });
 
 it('names only source paths that exist', () => {
   const roots = [...fs.readdirSync(path.join(ROOT, 'src')), 'src', 'test', 'scripts', 'bench'].join('|');
   const named = new RegExp(`\`((?:${roots})/[a-z0-9./-]*)\``, 'g');
-  const pages = PAGES.filter((page) => page === 'CONTRIBUTING.md' || page.startsWith('docs/internals/'));
-  const missing = pages.flatMap((page) =>
+  const missing = ['CONTRIBUTING.md', ...INTERNALS].flatMap((page) =>
     Array.from(prose(page).matchAll(named), ([, name = '']) => name)
       .filter((name) => ![name, `src/${name}`, `src/${name}.ts`].some(exists))
       .map((name) => `${page} names ${name}`),
@@ -82,7 +83,7 @@ it('names only files and folders that exist in the README of a folder', () => {
 
 it('is referred to only by pages that exist', () => {
   const missing = listFiles('src').flatMap((file) =>
-    (read(file).match(/\b(?:docs|src)\/[\w/-]+\.md/g) ?? [])
+    (read(file).match(/\b(?:docs|internals|src)\/[\w/-]+\.md/g) ?? [])
       .filter((page) => !exists(page))
       .map((page) => `${file}: ${page}`),
   );

@@ -6,8 +6,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import { notesOf } from '../../../scripts/reference/commands.ts';
 import { startBroker } from '../../../src/entry/index.ts';
-import { notesOf } from '../../cli/reference-pages.ts';
 import { freePort, freePortsInARow } from '../../support/free-port.ts';
 import {
   commandsOf,
@@ -28,19 +28,7 @@ const README = withSession(pageText('README.md'));
 /** The page of commands, and what people wrote on those of single commands. */
 const COMMANDS = [
   pageText('docs/reference/commands.md'),
-  ...[
-    'tail',
-    'export',
-    'lag',
-    'top',
-    'copy',
-    'profile',
-    'producer-perf-test',
-    'configs',
-    'dump-log',
-    'metadata-shell',
-    'shims',
-  ].map((name) => notesOf(pageText(`docs/reference/commands/${name}.md`))),
+  ...['profile', 'shims'].map((name) => notesOf(pageText(`docs/reference/commands/${name}.md`))),
 ].join('\n');
 const guide = (name: string) => pageText(`docs/guides/${name}.md`);
 const CONCEPTS = withSession(guide('concepts'));
@@ -59,8 +47,6 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'npm install kts@file:kts-VERSION.tgz': 'as above',
   'npm install kts-client@file:kts-client-VERSION.tgz': 'as above',
   'docker run -p 127.0.0.1:9092:9092 ghcr.io/OWNER/kts:VERSION': 'as above',
-  'kts dump-log orders --from 10m --grep error':
-    'the test broker has another data directory; test/commands/dump-log covers it',
   'ssh host /opt/kafka/bin/kafka-server-stop.sh': 'needs another machine, and stops every node of that user',
   'kts cluster init h1 h2 h3': 'needs other hosts; the fleet tests cover it',
   'kts cluster rolling-restart': 'as above',
@@ -81,14 +67,8 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   'kts cluster status': STATUS,
   'kts consumer-groups --describe --watch 2': 'until_it_prints kts consumer-groups --describe --watch 2',
   'kts client-metrics --clients --watch': 'kts client-metrics --clients',
-  'kts lag --watch': 'until_it_prints kts lag --watch',
-  'kts lag billing --max 1000 || echo behind':
-    'kts console-consumer orders --group billing --from-beginning --max-messages 1 && kts lag billing --max 1000 || echo behind',
   'kts console-consumer orders --from 10m --grep error':
     'until_it_prints kts console-consumer orders --from 10m --grep error',
-  // The test broker has another data directory.
-  'kts metadata-shell tree /image/topics/byName/orders':
-    'kts metadata-shell --bootstrap-server localhost:9092 tree /image/topics/byName/orders',
   // Check that consumer groups work on the node too, without the initial rebalance delay.
   'kts server-start server.properties': [
     'export KTS_BOOTSTRAP_SERVER=localhost:9092; (kts server-start server.properties $SOON > node.log & kts ready',
@@ -96,9 +76,6 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
     'kts console-consumer --topic own --group own --from-beginning --max-messages 1 --timeout-ms 10000)',
   ].join(' && '),
 };
-
-/** Commands that fail because the test broker has no authorizer. */
-const EXPECTED_TO_FAIL = ['kts acls --add --allow-principal User:alice --producer --topic orders'];
 
 type Substitutions = readonly (readonly [string, string])[];
 
@@ -127,9 +104,7 @@ async function type(
   const commands = commandsOf(text).filter((command) => !(command in NOT_RUN));
   const lines = commands.map((command) => substitute(REPLACEMENTS[command] ?? command, places));
   const typed = await shell.type(lines, prelude);
-  const wrong = typed.filter(
-    ({ exitCode }, i) => (exitCode !== 0) !== EXPECTED_TO_FAIL.includes(commands[i] as string),
-  );
+  const wrong = typed.filter(({ exitCode }) => exitCode !== 0);
   expect(wrong, shell.stderr).toEqual([]);
   return new Map(commands.map((command, i) => [command, (typed[i] as Typed).stdout]));
 }
@@ -147,7 +122,7 @@ it('has no stale exception, and accounts for the inline commands', () => {
   const named = [README, COMMANDS, DEPLOYMENT, MONITORING, MIGRATION].flatMap(commandsOf);
   const inline = [README, MIGRATION].flatMap(inlineCommandsOf);
   expect(inline.filter((command) => !(command in NOT_RUN || named.includes(command)))).toEqual([]);
-  const reasons = [...Object.keys(NOT_RUN), ...Object.keys(REPLACEMENTS), ...EXPECTED_TO_FAIL];
+  const reasons = [...Object.keys(NOT_RUN), ...Object.keys(REPLACEMENTS)];
   expect(reasons.filter((command) => !named.includes(command) && !inline.includes(command))).toEqual([]);
 });
 

@@ -1,8 +1,9 @@
 /**
- * Lists the names that programs and scripts use, so that adding or removing one is deliberate. The types of the exports are
- * in docs/reference/client-api.md, which is generated too.
+ * Lists the names that programs and scripts use, so that adding or removing one is deliberate. It includes the client's methods
+ * and options, but not their types.
  */
 import { expect, it } from 'vitest';
+import { publicMembers } from '../../../scripts/reference/client-api.ts';
 import { ROUTES as CONNECT_ROUTES } from '../../../src/addons/connect/rest/routes.ts';
 import { ROUTES as DASHBOARD_ROUTES } from '../../../src/addons/dashboard/server/features.ts';
 import { TOOLS } from '../../../src/addons/mcp/tools.ts';
@@ -48,6 +49,7 @@ function routeLines(service: string, routes: Readonly<Record<string, object>>): 
 it('matches surface.txt', async () => {
   const lines = [
     ...exportLines(),
+    ...publicMembers().map(({ owner, name }) => `member ${owner}: ${name}`),
     ...ALL_TABLES.flatMap(({ name, options, subcommands }) => [
       ...commandLines(name, options),
       ...subcommands.flatMap((subcommand) => commandLines(`${name} ${subcommand.name}`, subcommand.options)),

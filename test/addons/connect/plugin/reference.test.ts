@@ -5,7 +5,7 @@ import type { ConfigKey, Plugin } from '../../../../src/addons/connect/plugin/pl
 
 const INTRODUCTION = `# Connector keys
 
-These are the keys of the built-in connectors, besides [the shared ones](connect-plugins.md#errors). A default is in bold. An
+These are the keys of the built-in connectors, besides [the shared ones](../../guides/integrate/connect-errors.md). A default is in bold. An
 ignored key cannot change the data. A rejected key may only have a value that selects the default behaviour.
 \`GET /connector-plugins/CLASS/config\` gives the reason for each.
 

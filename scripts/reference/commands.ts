@@ -1,6 +1,7 @@
 /**
- * Generates the pages in docs/reference/commands from the option tables. The notes between a page's two markers are
- * preserved. Common options are described once, in docs/reference/commands.md, and a page only names them.
+ * Generates the pages in docs/reference/commands from the option tables. A committed page has only what `--help` does not
+ * show, and keeps the notes between its two markers. The site appends the examples and options. Common options are
+ * described once, in docs/reference/commands.md, and a page only names them.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -31,11 +32,10 @@ export const FRONT_PAGE = path.resolve(FOLDER, '../commands.md');
 const NOTES = '<!-- notes -->';
 const NOTES_PATTERN = /<!-- notes.*-->([\s\S]*)<!-- end of notes -->/;
 const NOTES_END = '<!-- end of notes -->';
-const GENERATED = '## Common options\n';
+const GENERATED = '## All commands\n';
 const COMMON_LINK = '[Common options](../commands.md#common-options)';
 
 const WIDTH = 130;
-const TABLE_ROW = /^\|/;
 
 /** Puts each description after its command, or above it if any line would be too long. */
 function exampleLines(examples: readonly Example[]): string {
@@ -45,10 +45,10 @@ function exampleLines(examples: readonly Example[]): string {
   return examples.map(({ line, what }) => `${line.padEnd(longest)}   # ${what}\n`).join('');
 }
 
-/** Wraps prose between words and leaves tables unchanged. */
+/** Wraps prose between words. */
 function wrapped(text: string): string {
   const wrap = (line: string): string => {
-    if (line.length <= WIDTH || TABLE_ROW.test(line)) return line;
+    if (line.length <= WIDTH) return line;
     const at = line.lastIndexOf(' ', WIDTH);
     return at <= 0 ? line : `${line.slice(0, at)}\n${wrap(line.slice(at + 1))}`;
   };
@@ -188,19 +188,23 @@ function existing(file: string): string {
   return fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
 }
 
+/** Returns the committed page of a command. */
 export function referencePage(table: ToolTable): string {
   const notes = notesOf(existing(pageFile(table.name)));
-  const examples = table.examples.length === 0 ? '' : `\n\`\`\`\n${exampleLines(table.examples)}\`\`\`\n`;
-  const marked = notes === '' ? '' : `${NOTES}\n\n${notes}\n\n${NOTES_END}\n\n`;
+  const summary = `${capitalized(table.summary)}. \`kts ${table.name} --help\` lists the options and examples.\n`;
+  const marked = notes === '' ? '' : `\n${NOTES}\n\n${notes}\n\n${NOTES_END}\n`;
   const codes = table.exitCodes === undefined ? '' : `\nExit codes: ${table.exitCodes}.\n`;
-  return `# kts ${table.name}
-
-${capitalized(table.summary)}.
-${examples}
-${marked}${wrapped(usageOf(table) + codes + scriptOf(table))}`;
+  return `# kts ${table.name}\n\n${wrapped(summary)}${marked}${wrapped(codes + scriptOf(table))}`;
 }
 
-/** Returns the index page. Its text above the common options is preserved. */
+/** Returns the examples and options of a command. */
+export function commandHelp(table: ToolTable): string {
+  const examples =
+    table.examples.length === 0 ? '' : `## Examples\n\n\`\`\`\n${exampleLines(table.examples)}\`\`\`\n\n`;
+  return examples + usageOf(table);
+}
+
+/** Returns the index page. Its text above the list of commands is preserved. */
 export function frontPage(): string {
   const [introduction = ''] = existing(FRONT_PAGE).split(GENERATED);
   const rows = [...Map.groupBy(ALL_TABLES, ({ group }) => group)].map(
@@ -209,24 +213,26 @@ export function frontPage(): string {
   return `${introduction.trimEnd()}
 
 ${GENERATED}
-Every command takes \`--help\`, \`--version\` and \`--debug\`. A command's page lists the other common options that it takes,
-except for these, which always accompany another option:
+\`kts help all\` describes each in one line.
+
+| Group | Commands |
+|---|---|
+${rows.join('')}`;
+}
+
+/** Returns the descriptions of the options that the commands' pages only name. */
+export function commonOptions(): string {
+  return `## Common options
+${TABLE_HEAD}${COMMON_ROWS.map(optionCells).join('')}| **Schema options** | |
+${DECODING.map(optionCells).join('')}| **Decoders** | |
+${DECODER_OPTIONS.map(optionCells).join('')}
+A command's page lists the common options that it takes, except for \`--help\`, \`--version\` and \`--debug\`, which every command
+takes, and for these, which always accompany another option:
 
 - A command that connects with \`--bootstrap-server\`, \`--schema-registry\` or \`--connect-url\` also takes \`--profile\` and \`--via\`.
 - A command with \`--command-config\` also takes \`--command-property\`.
 - A command with \`--output json\` also takes \`--json\`, and a command with \`--output csv\` also takes \`--raw-csv\`.
 - A command with \`--watch\` also takes \`--fields\` and \`--sort\`.
 - A command with \`--from\` also takes \`--from-beginning\`.
-
-The table describes all common options.
-${TABLE_HEAD}${COMMON_ROWS.map(optionCells).join('')}| **Schema options** | |
-${DECODING.map(optionCells).join('')}| **Decoders** | |
-${DECODER_OPTIONS.map(optionCells).join('')}
-## All commands
-
-\`kts help all\` describes each in one line.
-
-| Group | Commands |
-|---|---|
-${rows.join('')}`;
+`;
 }
