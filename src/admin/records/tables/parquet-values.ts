@@ -119,11 +119,20 @@ function decimal({ precision = 1, scale = 0 }: TableColumn): ParquetType {
   };
 }
 
+/** Describes a time of 64 bits. The format requires the converted type also for a local time, and has none for nanoseconds. */
+export function clockElement(
+  type: 'TIME' | 'TIMESTAMP',
+  isAdjustedToUTC: boolean,
+  unit: 'MICROS' | 'NANOS',
+): ParquetType['element'] {
+  const element = { type: 'INT64', logical_type: { type, isAdjustedToUTC, unit } } as const;
+  return unit === 'MICROS' ? { ...element, converted_type: `${type}_MICROS` } : element;
+}
+
 function timestamp({ hasZone = false, hasNanos = false }: TableColumn): ParquetType {
   const perSecond = hasNanos ? 1e9 : 1e6;
-  const unit = hasNanos ? 'NANOS' : 'MICROS';
   return {
-    element: { type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: hasZone, unit } },
+    element: clockElement('TIMESTAMP', hasZone, hasNanos ? 'NANOS' : 'MICROS'),
     add(output, bytes, start, end) {
       readIsoTime(bytes, start, end);
       const fraction = isoTime.nanos / (1e9 / perSecond);

@@ -6,6 +6,7 @@ import type { GrowingBytes } from '../../../../../admin/records/tables/growing-b
 import {
   addInt64,
   addText,
+  clockElement,
   type ParquetType,
   TEXT_ELEMENT,
 } from '../../../../../admin/records/tables/parquet-values.ts';
@@ -53,7 +54,7 @@ function clockWriter(
   const dayUnits = (BigInt(DAY_MS) * MS_NS) / unitNs;
   const [min, max] = type === 'TIME' ? [0n, dayUnits] : [-MAX_INT64, MAX_INT64];
   return {
-    leaf: { type: 'INT64', logical_type: { type, isAdjustedToUTC, unit: unitNs === MICRO_NS ? 'MICROS' : 'NANOS' } },
+    leaf: clockElement(type, isAdjustedToUTC, unitNs === MICRO_NS ? 'MICROS' : 'NANOS'),
     add(out, value) {
       const units = toUnits(value);
       if (units < min || units > max) {

@@ -94,3 +94,20 @@ it('puts the records of an earlier schema into the file of a later one, but neve
     ],
   ]);
 });
+
+it('gives times in microseconds the converted type that older readers need', async () => {
+  const schema = structWith({
+    time: logical('int64', 'time.MicroTime'),
+    local: logical('int64', 'time.MicroTimestamp'),
+    zoned: logical('string', 'time.ZonedTimestamp'),
+    nanos: logical('int64', 'time.NanoTimestamp'),
+  });
+  const { files } = await filesOf([new Struct(schema, [1n, 1n, '2020-01-01T00:00Z', 1n])]);
+  const [, ...columns] = parquetMetadata(files[0]!).schema;
+  expect(columns.map((column) => column.converted_type)).toEqual([
+    'TIME_MICROS',
+    'TIMESTAMP_MICROS',
+    'TIMESTAMP_MICROS',
+    undefined,
+  ]);
+});
