@@ -1,4 +1,4 @@
-/** The options of the commands that run an HTTP service beside a cluster. `commands/service-options.ts` applies them. */
+/** The options of the commands that run an HTTP service beside a cluster. `commands/shared/service-options.ts` applies them. */
 import { BROKERS, COMMAND_CONFIG, flag, type OptionRow, VERSION, value } from './table.ts';
 
 const FILE = { ktsOnly: true, type: 'file' } as const;

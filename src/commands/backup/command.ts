@@ -14,8 +14,8 @@ import { durationOption } from '../../cli/parser/duration-option.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { selectNamed } from '../../cli/show/name-filter.ts';
 import type { Column, Shown } from '../../cli/show/shown.ts';
-import { directoryOf, report, runWithCluster } from '../backup-run.ts';
-import { printInventory } from '../inventory-table.ts';
+import { directoryOf, report, runWithCluster } from '../shared/backup-run.ts';
+import { printInventory } from '../shared/inventory-table.ts';
 import { backupTable } from './options.ts';
 
 interface Result {

@@ -16,7 +16,7 @@ import { lossyOutput } from '../../cli/lossy-output.ts';
 import { durationOption } from '../../cli/parser/duration-option.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
-import { readClusterOptions } from '../cluster-options-file.ts';
+import { readClusterOptions } from '../shared/cluster-options-file.ts';
 import { chaosTable } from './options.ts';
 
 const DEFAULT_BROKERS = 3;

@@ -4,7 +4,7 @@ import { usageError } from '../../cli/command-error.ts';
 import { readPropertiesFile } from '../../cli/files/properties-file.ts';
 import { CONNECT_DISTRIBUTED_CLASS } from '../../cli/java-classes.ts';
 import { oneLineFailure } from '../../cli/one-line-failure.ts';
-import { runWorker } from '../connect-run.ts';
+import { runWorker } from '../shared/connect-run.ts';
 import { connectDistributedTable } from './options.ts';
 
 export default class ConnectDistributed extends Command<void> {

@@ -14,7 +14,7 @@ import { readPropertiesFile } from '../../cli/files/properties-file.ts';
 import { readText } from '../../cli/files/text-file.ts';
 import { CONNECT_STANDALONE_CLASS } from '../../cli/java-classes.ts';
 import { oneLineFailure } from '../../cli/one-line-failure.ts';
-import { runWorker } from '../connect-run.ts';
+import { runWorker } from '../shared/connect-run.ts';
 import { connectStandaloneTable } from './options.ts';
 
 export default class ConnectStandalone extends Command<void> {

@@ -9,8 +9,8 @@ import { oneLineFailure } from '../../cli/one-line-failure.ts';
 import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { USERS_FILE } from '../../security/http-service.ts';
-import { runWorker } from '../connect-run.ts';
-import { applyConnection, applyListener, usersFileOf } from '../service-options.ts';
+import { runWorker } from '../shared/connect-run.ts';
+import { applyConnection, applyListener, usersFileOf } from '../shared/service-options.ts';
 import { connectTable } from './options.ts';
 
 export default class Connect extends Command<void> {

@@ -47,7 +47,7 @@ import { TransactionError } from '../../client/producer/transaction/transaction-
 import { replayedTo } from '../../client/worker/spring-headers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { connectTarget, type TargetCluster } from '../target-cluster.ts';
+import { connectTarget, type TargetCluster } from '../shared/target-cluster.ts';
 import { copyTable, FILTER_DECODING } from './options.ts';
 
 const CONSUMER_SETTINGS = { readCommitted: true };

@@ -10,7 +10,7 @@ import { type Cell, type Column, Formatted, type Shown } from '../../cli/show/sh
 import { noSuchTopic } from '../../cli/topics/select.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { connectTarget } from '../target-cluster.ts';
+import { connectTarget } from '../shared/target-cluster.ts';
 import { diffTable } from './options.ts';
 
 const NOUNS = { topic: 'topics', broker: 'broker configs', acl: 'ACLs', quota: 'quotas' } as const;

@@ -149,8 +149,8 @@ export class Flows {
   }
 
   async #serve(address: string): Promise<{ close(): Promise<void> }> {
-    const { serveMetrics } = await import('../serve-metrics.ts');
-    const { mirrorExposition } = await import('../mirror-metrics.ts');
+    const { serveMetrics } = await import('../shared/serve-metrics.ts');
+    const { mirrorExposition } = await import('../shared/mirror-metrics.ts');
     const mirrors = () => Array.from(this.#runners, ([flow, { mirror }]) => ({ flow, mirror }));
     const exposition = mirrorExposition(mirrors, this.#context.runtime, (line) => this.#log.warn(line));
     const listener = await serveMetrics(address, () => exposition.text());

@@ -5,7 +5,7 @@ import type { CommandContext } from '../../cli/command.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { Shown } from '../../cli/show/shown.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { TargetCluster } from '../target-cluster.ts';
+import type { TargetCluster } from '../shared/target-cluster.ts';
 
 export interface Invocation {
   readonly context: CommandContext;

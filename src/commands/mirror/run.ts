@@ -21,7 +21,7 @@ import { durationOption } from '../../cli/parser/duration-option.ts';
 import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
-import { printInventory, withoutOption } from '../inventory-table.ts';
+import { printInventory, withoutOption } from '../shared/inventory-table.ts';
 import { previewCutover, previewRun } from './dry-run.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
 
@@ -60,8 +60,8 @@ async function serve(invocation: Invocation, mirror: Mirror): Promise<ListenerHa
   const address = invocation.options.value('metrics');
   if (address === undefined) return undefined;
   const [{ serveMetrics }, { mirrorExposition }] = await Promise.all([
-    import('../serve-metrics.ts'),
-    import('../mirror-metrics.ts'),
+    import('../shared/serve-metrics.ts'),
+    import('../shared/mirror-metrics.ts'),
   ]);
   const { target, report: warn } = mirror.options;
   const exposition = mirrorExposition(() => [{ mirror, flow: '' }], target.runtime, warn);

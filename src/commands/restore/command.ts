@@ -6,9 +6,9 @@ import { counted } from '../../base/plural.ts';
 import { Command } from '../../cli/command.ts';
 import { connectRegistry } from '../../cli/connection/registry.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { runWithCluster } from '../backup-run.ts';
-import { printInventory } from '../inventory-table.ts';
-import { pairsOption, timeOption } from '../restore-options.ts';
+import { runWithCluster } from '../shared/backup-run.ts';
+import { printInventory } from '../shared/inventory-table.ts';
+import { pairsOption, timeOption } from '../shared/restore-options.ts';
 import { restoreTable } from './options.ts';
 
 export default class Restore extends Command<RestoreResult> {

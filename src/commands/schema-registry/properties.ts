@@ -5,7 +5,7 @@ import { parsePairs, readPropertiesFile } from '../../cli/files/properties-file.
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { registryProperties } from '../../config/sources/registry-environment.ts';
 import { USERS_FILE } from '../../security/http-service.ts';
-import { applyConnection, applyListener, usersFileOf } from '../service-options.ts';
+import { applyConnection, applyListener, usersFileOf } from '../shared/service-options.ts';
 
 export async function propertiesOf(context: CommandContext, options: ParsedOptions): Promise<Map<string, string>> {
   const [file] = options.words;

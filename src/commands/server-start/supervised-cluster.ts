@@ -36,7 +36,7 @@ async function clusterOptionsOf(context: CommandContext, settings: SupervisedSet
   const { options, overrides, port, startupFile, hasRegistry, hasDashboard } = settings;
   const flags = { brokers: options.integer('brokers'), port, properties: Object.fromEntries(overrides) };
   if (!options.has('brokers') && !options.has('cluster-options')) return flags;
-  const { readClusterOptions } = await import('../cluster-options-file.ts');
+  const { readClusterOptions } = await import('../shared/cluster-options-file.ts');
   const merged = await readClusterOptions(context, options.value('cluster-options'), flags);
   if (merged.apply !== undefined && startupFile !== undefined)
     throw usageError('--apply cannot be combined with the cluster option apply');

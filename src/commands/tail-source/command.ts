@@ -165,7 +165,7 @@ export default class TailSource extends Command<Preview> {
     const address = this.options.value('metrics');
     if (address === undefined) return undefined;
     const [{ serveMetrics }, { metricsText }] = await Promise.all([
-      import('../serve-metrics.ts'),
+      import('../shared/serve-metrics.ts'),
       import('./metrics.ts'),
     ]);
     const listener = await serveMetrics(address, () => {

@@ -10,8 +10,8 @@ import { Command } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { selectNamed } from '../../cli/show/name-filter.ts';
 import type { Column, Shown } from '../../cli/show/shown.ts';
-import { runWithCluster } from '../backup-run.ts';
-import { pairsOption, timeOption } from '../restore-options.ts';
+import { runWithCluster } from '../shared/backup-run.ts';
+import { pairsOption, timeOption } from '../shared/restore-options.ts';
 import { tieredTable } from './options.ts';
 
 interface Result {

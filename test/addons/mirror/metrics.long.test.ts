@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Mirror } from '../../../src/addons/mirror/mirror.ts';
 import { EVERYTHING } from '../../../src/addons/mirror/settings.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
-import { mirrorExposition } from '../../../src/commands/mirror-metrics.ts';
+import { mirrorExposition } from '../../../src/commands/shared/mirror-metrics.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { eventually } from '../testing/support/shared-cluster.ts';
 import { twoClusters } from './support/two-clusters.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { serveMetrics } from '../../../src/commands/serve-metrics.ts';
+import { serveMetrics } from '../../../src/commands/shared/serve-metrics.ts';
 import { metricsText } from '../../../src/commands/tail-source/metrics.ts';
 
 it('serves counters, and the lag of each file', async () => {

@@ -1,7 +1,7 @@
 /** docs/reference/metrics.md is generated from the metric rows. Run with `-u` to regenerate it. */
 import { expect, it } from 'vitest';
 import { WORKER_METRICS } from '../../../src/addons/connect/rest/metrics.ts';
-import { MIRROR_METRICS } from '../../../src/commands/mirror-metrics.ts';
+import { MIRROR_METRICS } from '../../../src/commands/shared/mirror-metrics.ts';
 import { NODE_METRICS } from '../../../src/server/metrics/node-metrics.ts';
 
 const TOTAL_NOTE = '. The series without a topic is the total.';

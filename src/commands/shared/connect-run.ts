@@ -1,16 +1,16 @@
 /** Runs a Connect worker until it is stopped, for `kts connect` and for Kafka's two scripts. */
-import { isOpenToOtherHosts } from '../addons/connect/rest/config.ts';
-import { type WorkerMode, workerConfig } from '../addons/connect/worker/config.ts';
-import type { NewConnector } from '../addons/connect/worker/connector-request.ts';
-import { strayErrorText } from '../addons/connect/worker/failure-text.ts';
-import { startWorker, type WorkerOptions } from '../addons/connect/worker/worker.ts';
-import { createLogger } from '../base/logger.ts';
-import type { CommandContext } from '../cli/command.ts';
-import { usageError } from '../cli/command-error.ts';
-import { reportingStart } from '../cli/nodes/reporting-start.ts';
-import { asCommandError } from '../cli/one-line-failure.ts';
-import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
-import { catchStrayErrors } from '../runtime/process/stray-errors.ts';
+import { isOpenToOtherHosts } from '../../addons/connect/rest/config.ts';
+import { type WorkerMode, workerConfig } from '../../addons/connect/worker/config.ts';
+import type { NewConnector } from '../../addons/connect/worker/connector-request.ts';
+import { strayErrorText } from '../../addons/connect/worker/failure-text.ts';
+import { startWorker, type WorkerOptions } from '../../addons/connect/worker/worker.ts';
+import { createLogger } from '../../base/logger.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { reportingStart } from '../../cli/nodes/reporting-start.ts';
+import { asCommandError } from '../../cli/one-line-failure.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { catchStrayErrors } from '../../runtime/process/stray-errors.ts';
 
 /** Java's worker logs this line when it is ready, and scripts wait for it. */
 const READY_LINE = 'Kafka Connect started';
@@ -28,7 +28,7 @@ export interface WorkerCommand {
 }
 
 async function background(context: CommandContext, options: ParsedOptions, command: WorkerCommand): Promise<void> {
-  const { forwardedArguments, startService } = await import('../cli/nodes/background-start.ts');
+  const { forwardedArguments, startService } = await import('../../cli/nodes/background-start.ts');
   const args = [command.word, ...forwardedArguments(options)];
   await startService(context, { name: NAME, args, argv0: 'kts', outputName: command.outputName });
 }

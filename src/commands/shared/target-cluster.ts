@@ -1,17 +1,17 @@
 /** Connects to the target cluster that --to-bootstrap-server, --to-command-config or --to-profile selects. */
 
-import { VIA_KEY } from '../base/via-key.ts';
-import type { CommandContext } from '../cli/command.ts';
-import { usageError } from '../cli/command-error.ts';
-import { connect } from '../cli/connection/connect.ts';
-import { profileNamed, withProtection } from '../cli/connection/profiles.ts';
-import { routeOption, withRoute } from '../cli/connection/route.ts';
-import { profileProperties, profileServers, protectingProfileOf } from '../cli/connection/target.ts';
-import { readPropertiesFile } from '../cli/files/properties-file.ts';
-import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
-import { producerPlan } from '../cli/producer/producer-settings.ts';
-import type { ClusterClient } from '../client/cluster/cluster-client.ts';
-import type { ProducerSettings } from '../client/producer/settings.ts';
+import { VIA_KEY } from '../../base/via-key.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { profileNamed, withProtection } from '../../cli/connection/profiles.ts';
+import { routeOption, withRoute } from '../../cli/connection/route.ts';
+import { profileProperties, profileServers, protectingProfileOf } from '../../cli/connection/target.ts';
+import { readPropertiesFile } from '../../cli/files/properties-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { producerPlan } from '../../cli/producer/producer-settings.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { ProducerSettings } from '../../client/producer/settings.ts';
 
 export interface TargetCluster {
   readonly cluster: ClusterClient;

@@ -1,19 +1,19 @@
 /** Runs a backup or a restore as a command: the shared options, the warnings, the progress and Ctrl-C. */
 
-import type { BackupRunOptions, BackupSelection } from '../addons/backup/types.ts';
-import { excludedKinds } from '../addons/inventory/rows.ts';
-import { topicWords } from '../admin/topics/topic-arguments.ts';
-import { EXIT, KtsError } from '../base/kts-error.ts';
-import { counted } from '../base/plural.ts';
-import { printable } from '../base/printable.ts';
-import type { Command, StopReason } from '../cli/command.ts';
-import { usageError } from '../cli/command-error.ts';
-import { connectAdmin } from '../cli/connection/connect.ts';
-import { lineStart } from '../cli/output.ts';
-import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
-import { startProgress } from '../cli/progress.ts';
-import { STOP_EXIT } from '../cli/stop-exit-code.ts';
-import type { ClusterClient } from '../client/cluster/cluster-client.ts';
+import type { BackupRunOptions, BackupSelection } from '../../addons/backup/types.ts';
+import { excludedKinds } from '../../addons/inventory/rows.ts';
+import { topicWords } from '../../admin/topics/topic-arguments.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
+import { printable } from '../../base/printable.ts';
+import type { Command, StopReason } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { lineStart } from '../../cli/output.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { startProgress } from '../../cli/progress.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { withoutOption } from './inventory-table.ts';
 
 type Host = Pick<Command<unknown>, 'context' | 'options' | 'exitCode'>;

@@ -1,12 +1,12 @@
 /** The metrics of running mirrors, under kts's names and MirrorMaker's. An unknown value has no sample. */
 
-import type { Mirror } from '../addons/mirror/mirror.ts';
-import { PROBLEM_KINDS, type Problem } from '../addons/mirror/problems.ts';
-import type { PartitionTraffic } from '../addons/mirror/run/partition-traffic.ts';
-import type { Statistic } from '../base/recent-values.ts';
-import { Exposition } from '../http/metrics/exposition.ts';
-import { type Metric, type MetricGroup, metricGroup, metricsOf, type Sample } from '../http/metrics/metric.ts';
-import type { Runtime } from '../runtime/runtime.ts';
+import type { Mirror } from '../../addons/mirror/mirror.ts';
+import { PROBLEM_KINDS, type Problem } from '../../addons/mirror/problems.ts';
+import type { PartitionTraffic } from '../../addons/mirror/run/partition-traffic.ts';
+import type { Statistic } from '../../base/recent-values.ts';
+import { Exposition } from '../../http/metrics/exposition.ts';
+import { type Metric, type MetricGroup, metricGroup, metricsOf, type Sample } from '../../http/metrics/metric.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
 
 export interface MeasuredMirror {
   readonly mirror: Mirror;

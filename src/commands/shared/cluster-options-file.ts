@@ -1,12 +1,12 @@
 /** The `--cluster-options` file of the commands that start a test cluster. It holds the options of `startCluster`. */
-import type { ClusterOptions } from '../addons/testing/api/cluster-types.ts';
-import { clusterOptions, MAX_BROKERS } from '../addons/testing/api/input-schemas.ts';
-import { parse } from '../addons/testing/api/parse.ts';
-import { isObject } from '../base/is-object.ts';
-import type { CommandContext } from '../cli/command.ts';
-import { usageError } from '../cli/command-error.ts';
-import { parseJson } from '../cli/files/json-file.ts';
-import { readText } from '../cli/files/text-file.ts';
+import type { ClusterOptions } from '../../addons/testing/api/cluster-types.ts';
+import { clusterOptions, MAX_BROKERS } from '../../addons/testing/api/input-schemas.ts';
+import { parse } from '../../addons/testing/api/parse.ts';
+import { isObject } from '../../base/is-object.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { parseJson } from '../../cli/files/json-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
 
 /** A file without `version` has this one. */
 const FILE_VERSION = 1;

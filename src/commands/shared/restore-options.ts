@@ -1,8 +1,8 @@
 /** Reads the pairs and the points in time among the options of a restore. */
-import { DATE_TIME_FORMS, parseTime } from '../admin/records/time.ts';
-import { usageError } from '../cli/command-error.ts';
-import { parsePairs } from '../cli/files/properties-file.ts';
-import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
+import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { parsePairs } from '../../cli/files/properties-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 export function pairsOption(options: ParsedOptions, name: string, form: string): Record<string, string> {
   const given = options.values(name);

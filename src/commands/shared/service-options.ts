@@ -1,15 +1,15 @@
 /** Applies the options that `kts schema-registry` and `kts connect` share to the service's properties. */
 import { resolve } from 'node:path';
-import { addressText, withoutBrackets } from '../base/address-text.ts';
-import type { CommandContext } from '../cli/command.ts';
-import { checkPort, usageError } from '../cli/command-error.ts';
-import { routeOption, startRoute, withRoute } from '../cli/connection/route.ts';
-import { bootstrapOf, clientProperties, withProviders } from '../cli/connection/target.ts';
-import { parsePairs } from '../cli/files/properties-file.ts';
-import { readText } from '../cli/files/text-file.ts';
-import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
-import { splitList } from '../config/listeners.ts';
-import { nodeProcesses } from '../runtime/process/processes.ts';
+import { addressText, withoutBrackets } from '../../base/address-text.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { checkPort, usageError } from '../../cli/command-error.ts';
+import { routeOption, startRoute, withRoute } from '../../cli/connection/route.ts';
+import { bootstrapOf, clientProperties, withProviders } from '../../cli/connection/target.ts';
+import { parsePairs } from '../../cli/files/properties-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { splitList } from '../../config/listeners.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 
 type Properties = Map<string, string>;
 
@@ -28,7 +28,7 @@ export async function applyConnection(
   const given = usesStored ? await clientProperties(context, file) : parsePairs(options.values('command-property'));
   const client = await withProviders(context, withRoute(given, routeOption(context, 'via')));
   await startRoute(context, client);
-  const { withLibrdkafkaKeys } = await import('../config/keys/librdkafka-keys.ts');
+  const { withLibrdkafkaKeys } = await import('../../config/keys/librdkafka-keys.ts');
   for (const [key, value] of withLibrdkafkaKeys(client, context.runtime.files)) {
     if (!/^(?:bootstrap\.servers$|config\.providers)/.test(key)) properties.set(prefix + key, value);
   }

@@ -1,9 +1,9 @@
 /** Serves the metrics of a long-running command in Prometheus' text format, at the address of its --metrics option. */
-import { causeText } from '../base/logger.ts';
-import { PROMETHEUS_TYPE } from '../base/prometheus-text.ts';
-import { CommandError, usageError } from '../cli/command-error.ts';
-import { type HttpReply, startMetricsServer } from '../http/metrics-server.ts';
-import type { ListenerHandle } from '../runtime/runtime.ts';
+import { causeText } from '../../base/logger.ts';
+import { PROMETHEUS_TYPE } from '../../base/prometheus-text.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { type HttpReply, startMetricsServer } from '../../http/metrics-server.ts';
+import type { ListenerHandle } from '../../runtime/runtime.ts';
 
 export async function serveMetrics(
   address: string,

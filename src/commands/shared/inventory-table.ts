@@ -1,11 +1,11 @@
 /** Prints the table of backups, restores, mirrors and cutovers. It goes to stderr, because scripts read their stdout. */
-import type { InventoryPart, InventoryRow } from '../addons/inventory/rows.ts';
-import { countText } from '../base/plural.ts';
-import { printable } from '../base/printable.ts';
-import type { CommandContext } from '../cli/command.ts';
-import { lineStart } from '../cli/output.ts';
-import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
-import { longest } from '../cli/show/longest.ts';
+import type { InventoryPart, InventoryRow } from '../../addons/inventory/rows.ts';
+import { countText } from '../../base/plural.ts';
+import { printable } from '../../base/printable.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { lineStart } from '../../cli/output.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { longest } from '../../cli/show/longest.ts';
 
 const MAX_NAMES = 3;
 const HEAD = ['KIND', 'STATE', 'COUNT', 'NAMES'];
