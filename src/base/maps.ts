@@ -1,4 +1,4 @@
-/** Maps whose entries are created on first use. */
+/** Maps whose entries are created on first use, and maps of a bounded size. */
 
 interface MapLike<K, V> {
   get(key: K): V | undefined;
@@ -20,4 +20,23 @@ export function appendTo<K, V>(lists: Map<K, V[]>, key: NoInfer<K>, value: NoInf
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [value]);
   else list.push(value);
+}
+
+/** A map that drops its least recently set entries when it is full. Only `set` keeps the bound, so insert with that. */
+export class BoundedMap<K, V> extends Map<K, V> {
+  readonly #maxSize: number;
+
+  constructor(maxSize: number) {
+    super();
+    this.#maxSize = maxSize;
+  }
+
+  override set(key: K, value: V): this {
+    this.delete(key);
+    if (this.size === this.#maxSize) {
+      // V8 searches past all deleted entries for the first key, so each search drops a hundredth of the map.
+      for (const oldest of this.keys().take(Math.ceil(this.#maxSize / 100))) this.delete(oldest);
+    }
+    return super.set(key, value);
+  }
 }

@@ -4,7 +4,7 @@ import { typedText } from '../../admin/records/columns/connect-envelope.ts';
 import { JsonDocument, type PathStep, parsePath, valuesAt } from '../../admin/records/json-path.ts';
 import { textOf } from '../../admin/records/values/compare.ts';
 import { exactNumber, LongNumber } from '../../admin/records/values/number.ts';
-import { getOrCreate } from '../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../base/maps.ts';
 import type { SqlFunction, SqlValue } from '../../runtime/sqlite/values.ts';
 
 /** A query often reads several fields of the same message in a row, and a join alternates between messages. */
@@ -21,9 +21,9 @@ function documentOf(value: SqlValue | undefined): JsonDocument {
 
 type FieldFinder = (root: unknown) => unknown[];
 
-const finders = new Map<string, FieldFinder>();
 /** A query can also compute another path for each row. */
 const MAX_FINDERS = 128;
+const finders = new BoundedMap<string, FieldFinder>(MAX_FINDERS);
 
 /**
  * `path` is a field name, which may contain any character, or a path such as `items[0].sku`. Returns the steps that apply
@@ -44,7 +44,6 @@ export function quantityPath(path: string): string | undefined {
 }
 
 function fieldFinder(path: string): FieldFinder {
-  if (finders.size > MAX_FINDERS) finders.clear();
   return getOrCreate(finders, path, () => {
     const plain = quantityPath(path);
     if (plain !== undefined) {

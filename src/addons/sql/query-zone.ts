@@ -1,6 +1,6 @@
 /** The one time zone in which a query reads and prints times. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { getOrCreate } from '../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../base/maps.ts';
 import { DAY_MS, LOCAL_ZONE, namedZone, type TimeZone } from '../../base/time-zone.ts';
 
 const MAX_CACHED_DAYS = 100_000;
@@ -18,10 +18,9 @@ export function queryZone(name: string | undefined): TimeZone {
       hint: 'use a name such as UTC or Asia/Shanghai, or an offset such as +08:00',
     });
   // A named zone is too slow to ask for each record. The offset is undefined for a day on which it changes.
-  const offsets = new Map<number, number | undefined>();
+  const offsets = new BoundedMap<number, number | undefined>(MAX_CACHED_DAYS);
   const offsetOn = (day: number) => (zone(day * DAY_MS) === zone((day + 1) * DAY_MS) ? zone(day * DAY_MS) : undefined);
   return (ms) => {
-    if (offsets.size > MAX_CACHED_DAYS) offsets.clear();
     const day = Math.floor(ms / DAY_MS);
     return getOrCreate(offsets, day, () => offsetOn(day)) ?? zone(ms);
   };

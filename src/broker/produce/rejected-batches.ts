@@ -6,6 +6,7 @@
  *
  * Invariant: only the error of a batch that was not appended is replaced.
  */
+import { BoundedMap } from '../../base/maps.ts';
 import {
   addSequence,
   BATCH_HEADER_BYTES,
@@ -43,7 +44,7 @@ interface Rejected {
 
 export class RejectedBatches {
   /** The last rejection of each producer, epoch and partition. */
-  readonly #entries = new Map<string, Rejected>();
+  readonly #entries = new BoundedMap<string, Rejected>(MAX_ENTRIES);
 
   /** Called with the final responses of a request in which a partition has failed. Replaces errors in place. */
   review({ transactionalId, topicData }: ProduceRequest, responses: Response['responses']): void {
@@ -64,7 +65,6 @@ export class RejectedBatches {
     const sequence = baseSequenceAt(batch, 0);
     const nextSequence = addSequence(sequence, lastOffsetDeltaAt(batch, 0) + 1);
     if (UNAVAILABLE.has(errorCode)) {
-      if (this.#entries.size === MAX_ENTRIES) this.#entries.clear();
       this.#entries.set(key, { errorCode, nextSequence, followingBatches: 0 });
       return;
     }

@@ -4,7 +4,7 @@
  */
 
 import type { Logger } from '../../base/logger.ts';
-import { getOrCreate } from '../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../base/maps.ts';
 import { COSTLY_ITEMS_PER_STEP } from '../../base/steps.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { internalTopic } from '../../coordinator/internal-topics.ts';
@@ -33,9 +33,9 @@ export class AutoTopicCreation implements MetadataPublisher {
   /** Creations in progress, by topic. */
   readonly #creating = new Map<string, Promise<number>>();
   /** Topics whose failure was already logged, so that a retrying client does not flood the log. */
-  readonly #logged = new Set<string>();
+  readonly #logged = new BoundedMap<string, true>(MAX_NAMES);
   /** Deleted topics that no client has requested since. */
-  readonly #deleted = new Set<string>();
+  readonly #deleted = new BoundedMap<string, true>(MAX_NAMES);
 
   constructor(options: {
     readonly channel: ControllerChannel;
@@ -51,7 +51,7 @@ export class AutoTopicCreation implements MetadataPublisher {
   }
 
   onMetadataUpdate({ deletedTopics }: MetadataDelta): void {
-    for (const { name } of deletedTopics.values()) remember(this.#deleted, name);
+    for (const { name } of deletedTopics.values()) this.#deleted.set(name, true);
   }
 
   /**
@@ -106,7 +106,7 @@ export class AutoTopicCreation implements MetadataPublisher {
 
   #logOnce(name: string, reason: string): void {
     if (this.#logged.has(name)) return;
-    remember(this.#logged, name);
+    this.#logged.set(name, true);
     const internal = internalTopic(name);
     const hint =
       internal === undefined
@@ -137,9 +137,4 @@ export class AutoTopicCreation implements MetadataPublisher {
       configs: Object.entries(internal.configs(config)).map(([key, value]) => ({ name: key, value })),
     };
   }
-}
-
-function remember(names: Set<string>, name: string): void {
-  if (names.size >= MAX_NAMES) names.clear();
-  names.add(name);
 }

@@ -3,7 +3,9 @@
  * Heartbeats do not wait for creation. Later heartbeats receive the reason for a failure, and creation is retried after
  * a delay.
  */
+
 import type { Logger } from '../../base/logger.ts';
+import { BoundedMap } from '../../base/maps.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -25,7 +27,7 @@ export class StreamsTopicCreation {
   readonly #retryMs: () => number;
   readonly #logger: Logger;
   readonly #creating = new Set<string>();
-  readonly #failures = new Map<string, Failure>();
+  readonly #failures = new BoundedMap<string, Failure>(MAX_FAILURES);
 
   constructor(options: {
     readonly channel: ControllerChannel;
@@ -77,7 +79,6 @@ export class StreamsTopicCreation {
   }
 
   #fail(name: string, reason: string): void {
-    if (this.#failures.size >= MAX_FAILURES) this.#failures.clear();
     this.#failures.set(name, { reason, untilMs: this.#clock.monotonicMs() + this.#retryMs() });
     this.#logger.warn(`The internal topic ${name} of a streams group could not be created: ${reason}`);
   }

@@ -11,9 +11,11 @@
  * `maxOutageMs`, and its failures then count. That time starts again when an outage ends or an overdue record leaves, so an
  * outage costs at most one record for each `maxOutageMs`.
  */
+
 import { assert } from '../../base/assert.ts';
 import { backoffMs, jittered } from '../../base/backoff.ts';
 import { KtsError } from '../../base/kts-error.ts';
+import { BoundedMap } from '../../base/maps.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Attempt } from './attempt.ts';
@@ -65,7 +67,7 @@ export class CircuitBreaker {
   readonly #pending = new Map<Span, Verdict>();
   readonly #evidence = new WeakMap<Job, Evidence>();
   /** When a record last recovered from each kind of error, oldest first. */
-  readonly #recoveredAtMs = new Map<string, number>();
+  readonly #recoveredAtMs = new BoundedMap<string, number>(MAX_TRANSIENT_KINDS);
   #circuit: Circuit = { state: 'closed', failuresInARow: 0 };
   #closedAtMs = Number.NEGATIVE_INFINITY;
   /** The only overdue record whose failures count, and when the previous one left. */
@@ -194,10 +196,7 @@ export class CircuitBreaker {
   #recovered(job: Job): void {
     const kind = this.#evidence.get(job)?.kind;
     if (kind === undefined) return;
-    const kinds = this.#recoveredAtMs;
-    kinds.delete(kind);
-    kinds.set(kind, this.#nowMs());
-    if (kinds.size > MAX_TRANSIENT_KINDS) kinds.delete(kinds.keys().next().value as string);
+    this.#recoveredAtMs.set(kind, this.#nowMs());
   }
 
   #isExcused(job: Job, error: Error): boolean {

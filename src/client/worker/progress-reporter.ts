@@ -1,4 +1,5 @@
 /** Tells the workers that read a worker's output which group has written it, and how far that group has come. */
+import { BoundedMap, getOrCreate } from '../../base/maps.ts';
 import { fetchOffsets } from '../admin/committed-offsets.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
 import type { Consumer } from '../consumer/consumer.ts';
@@ -33,7 +34,7 @@ export class ProgressReporter {
   /** The hashes of the topics that the group writes. */
   readonly #outputs = new Set<string>();
   readonly #announced = new Set<string>();
-  readonly #headers = new Map<string, Header>();
+  readonly #headers = new BoundedMap<string, Header>(MAX_HEADERS);
   #announcing: Promise<unknown> | undefined;
 
   constructor(options: ReporterOptions) {
@@ -72,11 +73,8 @@ export class ProgressReporter {
 
   /** Returns the header that names this group in its output. */
   headerFor(topic: string): Header {
-    if (this.#headers.size >= MAX_HEADERS) this.#headers.clear();
-    return this.#headers.getOrInsertComputed(topic, this.#newHeader);
+    return getOrCreate(this.#headers, topic, () => writerHeader(this.#options.groupId, topic));
   }
-
-  readonly #newHeader = (topic: string): Header => writerHeader(this.#options.groupId, topic);
 
   /** Whether `announce` has nothing to do. */
   isAnnounced(output: readonly ProducerRecord[]): boolean {

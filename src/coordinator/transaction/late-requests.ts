@@ -8,7 +8,9 @@
  * Invariant: no producer is locked out. A client with a connection pool can look the same, so the caller rejects a late
  * request with a retriable error, and a retry on that connection proves that the client still reads from it.
  */
+
 import type { Logger } from '../../base/logger.ts';
+import { BoundedMap } from '../../base/maps.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 
 /** Requests that were delayed together arrive together, whereas a retry follows the client's backoff. */
@@ -48,7 +50,7 @@ export class LateRequests {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By producer id, least recently used first. */
-  readonly #producers = new Map<number, ProducerHistory>();
+  readonly #producers = new BoundedMap<number, ProducerHistory>(MAX_PRODUCERS);
 
   constructor(clock: Clock, logger: Logger) {
     this.#clock = clock;
@@ -65,7 +67,7 @@ export class LateRequests {
     const nowMs = this.#clock.monotonicMs();
     const rejectedAtMs = history.rejectedAtMs.get(connectionId);
     if (rejectedAtMs === undefined) {
-      setNewest(history.rejectedAtMs, connectionId, nowMs, MAX_CONNECTIONS);
+      history.rejectedAtMs.set(connectionId, nowMs);
       this.#logger.info(
         `Rejected a request to ${action} for transactionalId ${request.transactionalId}: it may be a delayed copy, ` +
           `because the producer has replaced connection ${connectionId}`,
@@ -87,7 +89,7 @@ export class LateRequests {
     const known = this.#producers.get(producerId);
     if (known === undefined) this.#forgetIdleProducers();
     const history = known ?? newHistory(producerEpoch);
-    setNewest(this.#producers, producerId, history, MAX_PRODUCERS);
+    this.#producers.set(producerId, history);
     if (producerEpoch < history.producerEpoch) return;
     // A new epoch fences all earlier requests.
     if (producerEpoch > history.producerEpoch) history.reconnectedAtMs.clear();
@@ -114,7 +116,12 @@ export class LateRequests {
 }
 
 function newHistory(producerEpoch: number): ProducerHistory {
-  return { producerEpoch, reconnectedAtMs: new Map(), lastUsedAtMs: new Map(), rejectedAtMs: new Map() };
+  return {
+    producerEpoch,
+    reconnectedAtMs: new Map(),
+    lastUsedAtMs: new BoundedMap(MAX_CONNECTIONS),
+    rejectedAtMs: new BoundedMap(MAX_CONNECTIONS),
+  };
 }
 
 function isAbandoned(history: ProducerHistory, action: Action, connection: ClientConnection): boolean {
@@ -124,13 +131,6 @@ function isAbandoned(history: ProducerHistory, action: Action, connection: Clien
 }
 
 function markUsed(history: ProducerHistory, connectionId: string, nowMs: number): void {
-  setNewest(history.lastUsedAtMs, connectionId, nowMs, MAX_CONNECTIONS);
+  history.lastUsedAtMs.set(connectionId, nowMs);
   history.rejectedAtMs.delete(connectionId);
-}
-
-/** Sets an entry, and evicts the least recently set entry of a full map. */
-function setNewest<K, V>(map: Map<K, V>, key: K, value: V, maxSize: number): void {
-  map.delete(key);
-  map.set(key, value);
-  if (map.size > maxSize) map.delete(map.keys().next().value as K);
 }

@@ -2,7 +2,9 @@
  * The requests and connections that a server has recently rejected or throttled, as evidence for a diagnosis. Successful
  * requests never get here. The number of series and the length of their strings are bounded.
  */
+
 import { excerpt } from '../../base/excerpt.ts';
+import { BoundedMap } from '../../base/maps.ts';
 import type { Rejection } from '../../config/status-keys.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { RequestContext } from './handler.ts';
@@ -44,9 +46,9 @@ export class RejectionLog {
   readonly failedAuthentications = new Map<string, number>();
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** The least recently extended series comes first. */
-  readonly #lasting = new Map<string, Series>();
+  readonly #lasting = new BoundedMap<string, Series>(MAX_SERIES);
   /** These have their own limit, because one election can start a series for every topic. */
-  readonly #transient = new Map<string, Series>();
+  readonly #transient = new BoundedMap<string, Series>(MAX_SERIES);
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock;
@@ -114,8 +116,6 @@ export class RejectionLog {
     series.throttleMs += Math.round(endMs - Math.max(series.lastMs, nowMs));
     series.lastMs = endMs;
     series.client = client;
-    all.delete(key);
     all.set(key, series);
-    if (all.size > MAX_SERIES) all.delete(all.keys().next().value as string);
   }
 }

@@ -1,6 +1,8 @@
 /** Sends signed requests to one bucket. It retries them, and adapts to the bucket's region and the service's clock. */
+
 import { AwsV4Signer } from 'aws4fetch';
 import { backoffMs } from '../../base/backoff.ts';
+import { BoundedMap } from '../../base/maps.ts';
 import { HttpPool, type PooledRequest, type ResponseHead, StallError } from '../../runtime/net/http-pool.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { ObjectStoreError } from '../object-store.ts';
@@ -72,7 +74,8 @@ export class S3Client {
   readonly #options: S3Options;
   readonly #credentials: CredentialCache;
   readonly #uploadTimeout: UploadTimeout;
-  readonly #signingKeys = new Map<string, ArrayBuffer>();
+  /** Each day and each secret adds a key. */
+  readonly #signingKeys = new BoundedMap<string, ArrayBuffer>(8);
   readonly #closing = new AbortController();
   readonly #pauses = new Set<() => void>();
   #knownRoute: Route | undefined;
@@ -207,8 +210,6 @@ export class S3Client {
   async #sign({ method, headers }: S3Request, url: URL, credentials: Credentials, region: string) {
     const { accessKeyId, secretAccessKey, sessionToken } = credentials;
     const datetime = new Date(this.#nowMs()).toISOString().replace(/[:-]|\.\d+/g, '');
-    // Each day and each secret adds a key.
-    if (this.#signingKeys.size > 8) this.#signingKeys.clear();
     const signer = new AwsV4Signer({
       ...{ method, url: url.href, headers: { ...headers }, service: 's3', region, datetime, cache: this.#signingKeys },
       ...{ accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) },

@@ -3,6 +3,7 @@
  * message, which writers that use generated code count at its place in the file, and writers that parse `.proto` text
  * do not count. If that leaves several messages, only one that declares every field of the payload can be chosen.
  */
+import { BoundedMap } from '../../base/maps.ts';
 import { AmbiguousMessageError, listed, SchemaDataError } from '../errors.ts';
 import { isMessage, type Linker, type MessageType } from './linker.ts';
 import { type FileNode, type MessageNode, qualified, type Scope } from './syntax.ts';
@@ -24,7 +25,7 @@ export class MessageSelector {
   readonly #messages: readonly MessageType[];
   readonly #linker: Linker;
   readonly #source: FileNode | undefined;
-  readonly #cache = new Map<string, Candidates>();
+  readonly #cache = new BoundedMap<string, Candidates>(MAX_CACHED_PATHS);
 
   /** `source` is the file as it was written. A registry's stored text has lost that order of declarations. */
   constructor(messages: readonly MessageType[], linker: Linker, source: FileNode | undefined) {
@@ -41,7 +42,6 @@ export class MessageSelector {
     const key = indexes.join();
     let candidates = this.#cache.get(key);
     if (candidates === undefined) {
-      if (this.#cache.size >= MAX_CACHED_PATHS) this.#cache.clear();
       candidates = this.#candidates(indexes);
       this.#cache.set(key, candidates);
     }

@@ -7,7 +7,7 @@
  */
 
 import { type AddressRange, addressRange, isRange } from '../../base/address-range.ts';
-import { getOrCreate } from '../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../base/maps.ts';
 import { bisect, compareNames } from '../../base/sorted.ts';
 import { type Acl, Operation, PatternType, Permission, WILDCARD, WILDCARD_PRINCIPAL } from './acl.ts';
 
@@ -156,7 +156,7 @@ class TypeAcls {
    * Caches the patterns for each name until a pattern is added or removed, because clients use the same names
    * repeatedly.
    */
-  readonly #cache = new Map<string, readonly PatternAcls[]>();
+  readonly #cache = new BoundedMap<string, readonly PatternAcls[]>(MAX_CACHED_NAMES);
 
   add(entry: Entry): void {
     const { resourceName, patternType } = entry.acl;
@@ -190,7 +190,6 @@ class TypeAcls {
     if (name.length > MAX_CACHED_NAME_LENGTH) return this.#findPatterns(name);
     let found = this.#cache.get(name);
     if (found === undefined) {
-      if (this.#cache.size >= MAX_CACHED_NAMES) this.#cache.clear();
       found = this.#findPatterns(name);
       this.#cache.set(name, found);
     }

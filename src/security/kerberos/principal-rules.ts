@@ -4,7 +4,7 @@
  * Kafka, the first rule that applies decides: if it fails, the principal is rejected and later rules are not tried.
  */
 
-import { getOrCreate } from '../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../base/maps.ts';
 import { tryOr } from '../../base/try-or.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 import { rewriteRegex, rewriter } from '../../config/regex-rewrite.ts';
@@ -81,10 +81,9 @@ export function principalRules(
   limited: typeof runWithTimeLimit = runWithTimeLimit,
 ): KerberosNameMapper {
   const rules = texts.map(parseRule);
-  const cache = new Map<string, { readonly name: string | null }>();
+  const cache = new BoundedMap<string, { readonly name: string | null }>(MAX_CACHED_NAMES);
   return (principal, defaultRealm) => {
     if (principal.length > MAX_PRINCIPAL_LENGTH) return null;
-    if (cache.size >= MAX_CACHED_NAMES) cache.clear();
     const attempt = () => limited(() => ({ name: userName(rules, principal, defaultRealm) }), TIME_LIMIT_MS);
     // One timeout may be a stall of the machine. After two, the name is rejected and does not block the node again.
     return getOrCreate(cache, `${defaultRealm}\0${principal}`, () => attempt() ?? attempt() ?? { name: null }).name;

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
+import { BoundedMap } from '../../base/maps.ts';
 import { MIGRATING_DIR, type Uuid } from '../../base/uuid.ts';
 import { makePrivateDirectory } from '../../runtime/files/private-files.ts';
 import type { FileLock, Files, Runtime } from '../../runtime/runtime.ts';
@@ -28,6 +29,9 @@ import { type CleanShutdown, readCleanShutdownFile } from './clean-shutdown-file
 import { DiskMonitor } from './disk-monitor.ts';
 import { readMetaProperties } from './meta-properties.ts';
 import { SegmentCheckpoint } from './segment-checkpoint.ts';
+
+/** Limits the memory for requests whose replicas never arrive. */
+const MAX_REQUESTED_LOGS = 100_000;
 
 /** Kafka preallocates 10 MiB by default, whereas the entries of a full segment take 2 MiB. */
 const PREALLOCATED_INDEX_BYTES = 4 << 20;
@@ -98,7 +102,7 @@ export class LogDirectory {
   /** If set, new replicas are placed elsewhere (`cordoned.log.dirs`). Can change at run time. */
   isCordoned = false;
   /** Names of logs that do not exist yet, and that an administrator wants in this directory. */
-  readonly requestedLogs = new Set<string>();
+  readonly requestedLogs = new BoundedMap<string, true>(MAX_REQUESTED_LOGS);
   /** The reason why the directory is offline; null while it is online. */
   failure: string | null = null;
   /** The number of appends rejected because the disk was full. */

@@ -6,14 +6,10 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import type { LogDirectory } from './log-directory.ts';
 
-/** Limits the memory for requests whose replicas never arrive. The oldest request is forgotten. */
-const MAX_REQUESTED_LOGS = 100_000;
-
 /** Remembers, until the node stops, where to create a log that does not exist yet (KIP-113). */
 export function requestDirectory(directories: readonly LogDirectory[], name: string, target: LogDirectory): void {
   for (const { requestedLogs } of directories) requestedLogs.delete(name);
-  const [oldest = name] = target.requestedLogs.add(name);
-  if (target.requestedLogs.size > MAX_REQUESTED_LOGS) target.requestedLogs.delete(oldest);
+  target.requestedLogs.set(name, true);
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 
 import { excerpt } from '../../../base/excerpt.ts';
+import { BoundedMap } from '../../../base/maps.ts';
 import { rewriteRegex, rewriter } from '../../../config/regex-rewrite.ts';
 import { runWithTimeLimit } from '../../../runtime/scheduling/time-limit.ts';
 import { DataError } from '../data/data-error.ts';
@@ -18,14 +19,13 @@ function cachedByTopic<T extends string | boolean>(
   pattern: string,
   compute: (topic: string) => T,
 ): (topic: string) => T {
-  const results = new Map<string, T | null>();
+  const results = new BoundedMap<string, T | null>(MAX_CACHED_TOPICS);
   return (topic) => {
     let result = results.get(topic);
     if (result === undefined) {
       // The second attempt keeps a pause of the whole process from failing a record.
       const attempt = (): T | undefined => runWithTimeLimit(() => compute(topic), MATCH_TIMEOUT_MS);
       result = attempt() ?? attempt() ?? null;
-      if (results.size >= MAX_CACHED_TOPICS) results.clear();
       if (topic.length <= MAX_TOPIC_LENGTH) results.set(topic, result);
     }
     if (result !== null) return result;

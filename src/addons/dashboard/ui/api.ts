@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import type { z } from 'zod';
+import { BoundedMap } from '../../../base/maps.ts';
 import type { ROUTES } from '../server/features.ts';
 import type { ErrorBody } from '../server/http-error.ts';
 import { encodeSegment } from '../server/path-segment.ts';
@@ -105,7 +106,7 @@ export interface Resource<Data> {
 }
 
 /** The last responses by URL, so that a page that was visited before appears at once. */
-const cache = new Map<string, { data: unknown; gaps: Gap[]; loadedAtMs: number }>();
+const cache = new BoundedMap<string, { data: unknown; gaps: Gap[]; loadedAtMs: number }>(MAX_CACHED_RESPONSES);
 
 const reloaders = new Set<() => void>();
 
@@ -141,7 +142,6 @@ export function useData<Path extends PathOf<'get'>>(
           const data = await response.json();
           const gaps: Gap[] = data?.gaps ?? JSON.parse(response.headers.get('x-kts-gaps') ?? '[]');
           const loaded = { data, gaps, loadedAtMs: Date.now() };
-          if (cache.size >= MAX_CACHED_RESPONSES) cache.delete(cache.keys().next().value as string);
           cache.set(url, loaded);
           setState(loaded);
         }

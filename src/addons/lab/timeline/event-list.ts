@@ -1,4 +1,5 @@
 /** The most recent events. A burst keeps its first events and its latest one, so that a busy client hides nothing else. */
+import { BoundedMap } from '../../../base/maps.ts';
 import type { Clock } from '../../../runtime/runtime.ts';
 import type { EventRequest, TimelineEvent } from './event-types.ts';
 import type { Finding } from './finding.ts';
@@ -11,7 +12,7 @@ const EVENTS_PER_BURST = 6;
 export class EventList {
   readonly #clock: Clock;
   readonly #events = new Set<TimelineEvent>();
-  readonly #bursts = new Map<string, { readonly length: number; readonly last: TimelineEvent }>();
+  readonly #bursts = new BoundedMap<string, { readonly length: number; readonly last: TimelineEvent }>(MAX_EVENTS);
   #startMs: number;
   #nextId = 1;
 
@@ -22,7 +23,6 @@ export class EventList {
 
   add({ kind, subject, en, zh }: Finding, requests: readonly EventRequest[]): TimelineEvent {
     const atMs = Math.round(this.#clock.monotonicMs() - this.#startMs);
-    if (this.#bursts.size > MAX_EVENTS) this.#bursts.clear();
     const key = `${kind} ${subject}`;
     const burst = this.#bursts.get(key);
     const length = burst !== undefined && atMs - burst.last.atMs < BURST_GAP_MS ? burst.length + 1 : 1;

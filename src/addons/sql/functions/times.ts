@@ -10,7 +10,7 @@ import { parseSpan, UNIT_MS } from '../../../base/duration.ts';
 import { excerpt } from '../../../base/excerpt.ts';
 import { dateFormatter } from '../../../base/java/date-format.ts';
 import { jodaParser } from '../../../base/java/date-parser.ts';
-import { getOrCreate } from '../../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../../base/maps.ts';
 import { DAY_MS, instantOf, type TimeZone, zonedTimeText } from '../../../base/time-zone.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { timeAdvice } from '../conversion-advice.ts';
@@ -68,11 +68,8 @@ export function readInstant(value: SqlValue, zone: TimeZone): number {
 
 /** Remembers what a function makes of its text, which is nearly always a literal. */
 export function cached<Result>(parse: (text: string) => Result): (value: SqlValue) => Result {
-  const results = new Map<SqlValue, Result>();
-  return (value) => {
-    if (results.size > MAX_CACHED) results.clear();
-    return getOrCreate(results, value, () => parse(String(value)));
-  };
+  const results = new BoundedMap<SqlValue, Result>(MAX_CACHED);
+  return (value) => getOrCreate(results, value, () => parse(String(value)));
 }
 
 const unitOf = cached((text): Span => {

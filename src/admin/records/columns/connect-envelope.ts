@@ -2,6 +2,7 @@
  * Applies the schema that Connect's `JsonConverter` writes in front of each payload. Dates and times become text and
  * decimals become numbers, as they do with Avro, so that filters, SQL and tables see fields of the declared type.
  */
+import { BoundedMap } from '../../../base/maps.ts';
 import { tryJson } from '../../../base/try-json.ts';
 import { tryOr } from '../../../base/try-or.ts';
 import { CONNECT_TEMPORAL_TYPES } from '../../../schemas/connect-types.ts';
@@ -26,7 +27,7 @@ const PAYLOAD = Buffer.from('},"payload":');
 const MAX_CACHED_SCHEMAS = 256;
 
 /** By the text of the schema. Null if the schema has nothing to convert. */
-const conversions = new Map<string, Conversion | null>();
+const conversions = new BoundedMap<string, Conversion | null>(MAX_CACHED_SCHEMAS);
 
 function decimalConversion(scale: number): Conversion | null {
   if (!(Number.isInteger(scale) && Math.abs(scale) <= MAX_DECIMAL_DIGITS)) return null;
@@ -77,7 +78,6 @@ export function typedEnvelope(bytes: Buffer, start: number, end: number): Buffer
   const head = bytes.toString('utf8', start, start + schemaEnd);
   let convert = conversions.get(head);
   if (convert === undefined) {
-    if (conversions.size >= MAX_CACHED_SCHEMAS) conversions.clear();
     convert = tryOr(() => conversionOf((tryJson(`${head}}`) as { schema: ConnectSchema }).schema), null);
     conversions.set(head, convert);
   }

@@ -2,6 +2,7 @@
  * Matches the regexes with which members subscribe to topics. As in Kafka they use RE2 syntax, which matches in linear
  * time. Because clients supply them, they run in a worker thread with a time limit.
  */
+import { BoundedMap } from '../../../base/maps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Runtime, Thread, TimerHandle, Timers } from '../../../runtime/runtime.ts';
@@ -60,7 +61,7 @@ export class TopicPatterns {
   readonly #waiting = new Map<number, Waiting>();
   #nextId = 0;
   #idle: TimerHandle | null = null;
-  readonly #known = new Set<string>();
+  readonly #known = new BoundedMap<string, true>(KNOWN_LIMIT);
 
   constructor(timers: Timers, startThread: StartThread | undefined) {
     this.#timers = timers;
@@ -72,8 +73,7 @@ export class TopicPatterns {
     if (this.#known.has(pattern)) return;
     await this.match([pattern], []);
     if (pattern.length > KNOWN_LENGTH) return;
-    if (this.#known.size >= KNOWN_LIMIT) this.#known.clear();
-    this.#known.add(pattern);
+    this.#known.set(pattern, true);
   }
 
   /** Returns, for each pattern, the topics whose whole name matches. */

@@ -1,7 +1,9 @@
 /** Names and creates indices, and derives their mappings from Connect's schemas, as the Java connectors do. */
+
 import { excerpt } from '../../../../base/excerpt.ts';
 import { isObject } from '../../../../base/is-object.ts';
 import { KtsError } from '../../../../base/kts-error.ts';
+import { BoundedMap } from '../../../../base/maps.ts';
 import { printable } from '../../../../base/printable.ts';
 import { decimalText } from '../../data/decimal.ts';
 import { kindOf } from '../../data/logical-types.ts';
@@ -69,7 +71,7 @@ export class Indices {
   readonly #client: SearchClient;
   readonly #settings: Settings;
   /** The indices that exist, and whether each is known to have a mapping. */
-  readonly #known = new Map<string, boolean>();
+  readonly #known = new BoundedMap<string, boolean>(MAX_KNOWN_INDICES);
 
   constructor(client: SearchClient, settings: Settings) {
     this.#client = client;
@@ -102,7 +104,6 @@ export class Indices {
       const updated = await this.#client.send('PUT', `${path}/_mapping`, JSON.stringify(mappings));
       if (updated.status !== 200) throw requestError(`set the mapping of index ${shownName(index)}`, updated);
     }
-    if (this.#known.size >= MAX_KNOWN_INDICES) this.#known.clear();
     this.#known.set(index, hasMapping || mappings !== undefined);
   }
 }

@@ -5,7 +5,7 @@
 import { backoffMs } from '../../../../base/backoff.ts';
 import { isObject } from '../../../../base/is-object.ts';
 import { KtsError } from '../../../../base/kts-error.ts';
-import { getOrCreate } from '../../../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../../../base/maps.ts';
 import { pause } from '../../../../runtime/scheduling/deadline.ts';
 import { DataError } from '../../data/data-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
@@ -52,7 +52,7 @@ export class SearchSinkTask implements SinkTask {
   readonly #conflicts: Conflicts;
   readonly #incompleteRows: IncompleteRows;
   /** The first topic that was routed to each name that is part of document ids. */
-  readonly #routedFrom = new Map<string, string>();
+  readonly #routedFrom = new BoundedMap<string, string>(MAX_ROUTED_TOPICS);
   /** It shrinks when the server rejects a request as too large. */
   #maxBytes: number;
 
@@ -141,7 +141,6 @@ export class SearchSinkTask implements SinkTask {
   /** Ids of the form TOPIC+PARTITION+OFFSET contain the topic's name after the transforms. */
   #checkRouting({ topic, origin }: SinkRecord): void {
     if (this.#settings.idSourceOf(topic) !== 'topic.partition.offset') return;
-    if (this.#routedFrom.size >= MAX_ROUTED_TOPICS) this.#routedFrom.clear();
     const first = getOrCreate(this.#routedFrom, topic, () => origin.topic);
     if (first === origin.topic) return;
     const advice = 'take the ids from the keys, or give each topic its own index';

@@ -2,7 +2,9 @@
  * What Confluent's three converters share: subjects, schema ids and the wire format. A record waits for the registry
  * only if its schema is new. An outage, a missing permission or a rejected schema is never a bad record.
  */
+
 import { EXIT, KtsError } from '../../../../base/kts-error.ts';
+import { BoundedMap } from '../../../../base/maps.ts';
 import { shellQuoted } from '../../../../base/shell-words.ts';
 import { ConfigError } from '../../../../config/config-error.ts';
 import { schemaOfRecord } from '../../../../schemas/contexts.ts';
@@ -104,7 +106,6 @@ async function allowMigrations(client: RegistryClient, subject: string): Promise
 }
 
 function remember<K, V>(cache: Map<K, V>, key: K, value: V): V {
-  if (cache.size >= MAX_CACHED_SCHEMAS) cache.clear();
   cache.set(key, value);
   return value;
 }
@@ -119,9 +120,9 @@ class RegistryConverter implements Converter {
     readonly prefixByTopic: Map<string, Buffer>;
   };
   /** By subject and schema text, for connectors that build equal schemas repeatedly. */
-  readonly #ids = new Map<string, number>();
+  readonly #ids = new BoundedMap<string, number>(MAX_CACHED_SCHEMAS);
   /** By id and topic, because each context of a registry has its own ids. */
-  readonly #readers = new Map<string, FormatReader>();
+  readonly #readers = new BoundedMap<string, FormatReader>(MAX_CACHED_SCHEMAS);
   #client: RegistryClient | undefined;
 
   constructor(format: RegistryFormat, config: Properties, context: ConverterContext, part: 'key' | 'value') {
@@ -129,7 +130,10 @@ class RegistryConverter implements Converter {
     this.#config = config;
     this.#context = context;
     this.#part = part;
-    this.#writerOf = perSchema((schema) => ({ writer: format.writer(schema, config), prefixByTopic: new Map() }));
+    this.#writerOf = perSchema((schema) => ({
+      writer: format.writer(schema, config),
+      prefixByTopic: new BoundedMap(MAX_CACHED_SCHEMAS),
+    }));
   }
 
   encode(topic: string, { schema, value }: TypedValue): Uint8Array | null | Promise<Uint8Array> {

@@ -1,6 +1,7 @@
 /** Debezium's outbox EventRouter, which turns each row inserted into an outbox table into the event that it describes. */
 
 import { excerpt } from '../../../../base/excerpt.ts';
+import { BoundedMap } from '../../../../base/maps.ts';
 import { DataError } from '../../data/data-error.ts';
 import { fieldIndex, fieldSchema, fieldValue } from '../../data/fields.ts';
 import type { Header, TypedValue } from '../../data/record.ts';
@@ -99,7 +100,9 @@ type Wrapper = (row: Struct, payload: TypedValue, route: string, placements: rea
 function payloadWrapper(config: Properties): Wrapper {
   const versionKey = 'table.field.event.schema.version';
   const versionColumn = config[versionKey];
-  const cacheOf = perSchema((_row: Schema) => perSchema((_payload: Schema) => new Map<string, StructSchema>()));
+  const cacheOf = perSchema((_row: Schema) =>
+    perSchema((_payload: Schema) => new BoundedMap<string, StructSchema>(MAX_CACHED_ENVELOPES)),
+  );
   return (row, payload, route, placements) => {
     const version = versionColumn === undefined ? null : typedColumn(row, versionColumn, versionKey, 'int32');
     const columns = placements.map(({ column, name }) => ({ name, ...columnOf(row, column, PLACEMENT_KEY) }));
@@ -112,7 +115,6 @@ function payloadWrapper(config: Properties): Wrapper {
       ];
       const name = row.schema.name?.replace(/[^.]*$/, (last) => `${route}.${last}`) ?? route;
       schema = structSchema(fields, { name, version: (version as number | null) ?? undefined });
-      if (cache.size >= MAX_CACHED_ENVELOPES) cache.clear();
       cache.set(`${version} ${route}`, schema);
     }
     return { schema, value: filledStruct(schema, [payload.value, ...columns.map(({ value }) => value)]) };

@@ -1,5 +1,6 @@
 /** Debezium's ByLogicalTableRouter, which sends the events of several tables, such as shards or partitions, to one topic. */
 
+import { BoundedMap, getOrCreate } from '../../../../base/maps.ts';
 import { NAME_ADJUSTMENTS, nameAdjuster } from '../../data/avro-names.ts';
 import type { StructSchema } from '../../data/schema.ts';
 import { perSchema, REQUIRED, schemaBasics, structSchema } from '../../data/schema-builders.ts';
@@ -17,14 +18,8 @@ const MAX_CACHED_TOPICS = 1_000;
 type Derivation = (schema: StructSchema, topic: string) => StructSchema;
 
 function cached(derive: Derivation): Derivation {
-  const cacheOf = perSchema((_: StructSchema) => new Map<string, StructSchema>());
-  return (schema, topic) => {
-    const cache = cacheOf(schema);
-    if (cache.size >= MAX_CACHED_TOPICS) cache.clear();
-    const derived = cache.get(topic) ?? derive(schema, topic);
-    cache.set(topic, derived);
-    return derived;
-  };
+  const cacheOf = perSchema((_: StructSchema) => new BoundedMap<string, StructSchema>(MAX_CACHED_TOPICS));
+  return (schema, topic) => getOrCreate(cacheOf(schema), topic, () => derive(schema, topic));
 }
 
 function tableIdentifier(config: Properties): (topic: string) => string {

@@ -1,11 +1,12 @@
 /** Shows warnings without repeating them. */
+import { BoundedMap } from '../../../../../base/maps.ts';
 import type { TaskContext } from '../../../plugin/plugin.ts';
 
 const MAX_LOGGED = 10_000;
 
 export class Warnings {
   readonly #context: TaskContext;
-  readonly #logged = new Set<string>();
+  readonly #logged = new BoundedMap<string, true>(MAX_LOGGED);
   #shown: ReadonlyMap<string, string> = new Map();
 
   constructor(context: TaskContext) {
@@ -21,8 +22,7 @@ export class Warnings {
 
   logOnce(message: string): void {
     if (this.#logged.has(message)) return;
-    if (this.#logged.size >= MAX_LOGGED) this.#logged.clear();
-    this.#logged.add(message);
+    this.#logged.set(message, true);
     this.#context.logger.warn(message);
   }
 }
