@@ -2,7 +2,6 @@
 #   docker build -t kts . && docker run -p 127.0.0.1:9092:9092 -v kts:/var/lib/kts kts
 # It accepts the variables, commands and paths of the Apache, Confluent, Bitnami, wurstmeister and Debezium images: see docs/guides/deploy/containers.md.
 
-# The version of Node.js is the one that package.json pins.
 FROM node:26.15.1-slim AS build
 WORKDIR /kts
 COPY package.json package-lock.json .npmrc ./

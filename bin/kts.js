@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /*
- * The executable. It handles only what concerns the process itself: the choice of Node, closed pipes, signals, printing
+ * The executable. It handles only what concerns the process itself: the version of Node, closed pipes, signals, printing
  * the final error, and the exit code. The work is done by `start(argv, io)` from dist/start.js, or from the command's
  * own bundle in dist/quick. A checkout that has not been built uses src/entry/start.ts, and KTS_SOURCE=1 forces that.
  *
@@ -71,74 +71,8 @@ function printLine(text) {
 
 function tooOld() {
   var running = process.version + ' (' + process.execPath + ')';
-  var get = 'install it from nodejs.org, or next to this package with: npm install node@26';
-  printLine('needs Node.js ' + MIN_NODE + ' or newer; this is ' + running + '; ' + get);
+  printLine('needs Node.js ' + MIN_NODE + ' or newer; this is ' + running + '; install it from nodejs.org');
   process.exitCode = 1;
-}
-
-/** Restarts kts on the pinned Node, which is in node_modules of a checkout or next to an installed package. */
-function handOver() {
-  if (process.env.KTS_HANDED_OVER) return tooOld();
-  Promise.all([import('child_process'), import('fs'), import('path')]).then(function (modules) {
-    var fs = modules[1];
-    var path = modules[2];
-    var script = fs.realpathSync(process.argv[1]);
-    var root = path.dirname(path.dirname(script));
-    var name = process.platform === 'win32' ? 'node.exe' : 'node';
-    var modulesFolder = path.dirname(root).replace(/[\\/]@[^\\/]+$/, '');
-    var candidates = [
-      path.join(root, 'node_modules', 'node', 'bin', name),
-      path.join(root, 'node_modules', '.bin', name),
-      path.join(modulesFolder, 'node', 'bin', name),
-      path.join(modulesFolder, '.bin', name),
-    ];
-    var node = candidates.find(function (candidate) {
-      return fs.existsSync(candidate);
-    });
-    if (node === undefined) return tooOld();
-    var environment = Object.assign({}, process.env, { KTS_HANDED_OVER: '1' });
-    var child = modules[0].spawn(node, process.execArgv.concat([script], process.argv.slice(2)), {
-      stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
-      env: environment,
-    });
-    follow(child);
-  }, tooOld);
-}
-
-/** Forwards signals to the child, and exits the same way as the child. */
-function follow(child) {
-  var handlers = {};
-  Object.keys(SIGNALS).forEach(function (signal) {
-    handlers[signal] = function () {
-      // On Windows the console delivers Ctrl-C to the child too, and `kill` would end it without a clean stop.
-      if (process.platform !== 'win32') child.kill(signal);
-    };
-    try {
-      process.on(signal, handlers[signal]);
-    } catch (_) {
-      // This platform does not support the signal.
-    }
-  });
-  child.on('error', tooOld);
-  child.on('exit', function (code, signal) {
-    Object.keys(handlers).forEach(function (name) {
-      process.removeListener(name, handlers[name]);
-    });
-    if (signal) process.kill(process.pid, signal);
-    else process.exitCode = code;
-  });
-}
-
-/** Kills this process when its launcher is killed, because supervisors and users know only the launcher's pid. */
-function endWithLauncher() {
-  var isHandedOver = process.env.KTS_HANDED_OVER;
-  // Programs that the command starts, such as another kts, have launchers of their own.
-  delete process.env.KTS_HANDED_OVER;
-  if (!isHandedOver || !process.channel) return;
-  process.on('disconnect', function () {
-    process.kill(process.pid, 'SIGKILL');
-  });
-  process.channel.unref();
 }
 
 /** Enables V8's compile cache in the user's cache directory, if there is one. The cache halves the start-up time. */
@@ -210,7 +144,6 @@ function dropImageRoot() {
 function run() {
   var module = process.getBuiltinModule('module');
   dropImageRoot();
-  endWithLauncher();
   enableCompileCache(module);
   var stops = new Set();
   var opened = {};
@@ -337,4 +270,4 @@ function isSupported(versions) {
 }
 
 if (isSupported(process.versions)) run();
-else handOver();
+else tooOld();

@@ -1,7 +1,7 @@
 // Prepares a clone: installs the packages and builds, each only if its inputs changed. This is plain JavaScript for
-// Node 18, because it runs before the pinned Node is installed.
+// Node 18, so that an old Node reaches the message that it is too old.
 //
-//  setup.mjs: set up only (npm test)
+//   setup.mjs: set up only (npm test)
 //   setup.mjs start: set up, then run a node in the foreground (npm start)
 //   setup.mjs built: exit with 0 if dist/ is up to date
 //   setup.mjs package: build the package with types (npm pack, or an install from git)
@@ -15,14 +15,13 @@ import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { withLock } from './setup-lock.mjs';
 
-const NEEDED = 26;
+const NEEDED = { major: 26, minor: 9 };
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const modules = path.join(root, 'node_modules');
 const packagesStamp = path.join(modules, '.kts-packages');
 const buildStamp = path.join(root, 'dist', '.built-from');
 const packageStamp = path.join(modules, '.kts-package-built-from');
 const windows = process.platform === 'win32';
-const pinnedNode = path.join(modules, 'node', 'bin', windows ? 'node.exe' : 'node');
 
 function say(line) {
   process.stderr.write(`${line}\n`);
@@ -68,77 +67,36 @@ function sourcesKey() {
   return hash.digest('hex');
 }
 
-/** The major version of a Node, or 0 when it does not run here (Alpine cannot run the pinned one). */
-function majorOf(node) {
-  if (!fs.existsSync(node)) return 0;
-  const result = spawnSync(node, ['-p', 'process.versions.node'], { encoding: 'utf8', timeout: 30_000 });
-  return result.status === 0 ? Number.parseInt(result.stdout, 10) : 0;
-}
-
-/** Returns the Node that runs npm. The one in node_modules disappears while npm reinstalls. */
-function machineNode() {
-  const named = process.env.npm_node_execpath;
-  return named && !named.startsWith(modules) && fs.existsSync(named) ? named : process.execPath;
-}
-
 function runNpm(args) {
   const script = process.env.npm_execpath;
   // KTS_SETUP skips the prepare script, since a build follows here. The settings of an enclosing global install must
   // not apply to our own packages.
   const { npm_config_global: _, npm_config_omit: __, ...env } = process.env;
   const options = { cwd: root, stdio: ['ignore', 2, 2], env: { ...env, KTS_SETUP: '1' } };
-  if (script && /npm-cli\.c?js$/.test(script)) return spawnSync(machineNode(), [script, ...args], options).status;
+  if (script && /npm-cli\.c?js$/.test(script)) return spawnSync(process.execPath, [script, ...args], options).status;
   return spawnSync('npm', args, { ...options, shell: windows }).status;
-}
-
-/** Runs the install script of the pinned Node, which is skipped on machines that disable install scripts. */
-function installPinnedNode() {
-  if (!fs.existsSync(pinnedNode)) runNpm(['rebuild', 'node', '--ignore-scripts=false', '--loglevel=error']);
 }
 
 function installPackages() {
   say('Installing packages (first run, or package-lock.json has changed) ...');
   const install = ['ci', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error'];
-  if (runNpm(install) === 0) installPinnedNode();
-  else {
-    // If the pinned Node does not exist for this platform, its install script failed. Retry without scripts.
-    if (Number.parseInt(process.versions.node, 10) < NEEDED) {
-      give(
-        `npm ci failed on ${process.version}, its output is above; install Node ${NEEDED} and run the same command again`,
-      );
-    }
-    if (runNpm([...install, '--ignore-scripts']) !== 0) {
-      give('npm ci failed, its output is above; with a working network and registry run the same command again');
-    }
+  if (runNpm(install) !== 0) {
+    give('npm ci failed, its output is above; with a working network and registry run the same command again');
   }
   fs.writeFileSync(packagesStamp, packagesKey());
 }
 
-/** Returns the Node that runs all further steps. */
-function chooseNode() {
-  if (majorOf(pinnedNode) >= NEEDED) return pinnedNode;
-  const own = machineNode();
-  if (majorOf(own) >= NEEDED) {
-    // npm puts node_modules/.bin first in PATH, so remove a Node that cannot run here.
-    for (const name of ['node', 'node.cmd', 'node.ps1']) fs.rmSync(path.join(modules, '.bin', name), { force: true });
-    return own;
-  }
-  return give(
-    `the pinned Node (${path.relative(root, pinnedNode)}) does not run here and this is ${process.version}; install Node ${NEEDED} or newer`,
-  );
-}
-
-function runBuild(node, flags) {
+function runBuild(flags) {
   const build = [path.join(root, 'scripts', 'build.mjs'), ...flags];
-  if (spawnSync(node, build, { cwd: root, stdio: ['ignore', 2, 2] }).status !== 0) {
+  if (spawnSync(process.execPath, build, { cwd: root, stdio: ['ignore', 2, 2] }).status !== 0) {
     give('the build failed, its output is above');
   }
 }
 
-function buildSources(node) {
+function buildSources() {
   say('Building ...');
   const key = sourcesKey();
-  runBuild(node, []);
+  runBuild([]);
   fs.writeFileSync(buildStamp, key);
 }
 
@@ -155,8 +113,7 @@ function buildPackage() {
   const key = sourcesKey();
   const isBuilt = read(packageStamp) === key && fs.existsSync(path.join(root, 'dist', 'types'));
   if (isBuilt && process.env.npm_lifecycle_event === 'prepare') return;
-  if (majorOf(process.execPath) < NEEDED) installPinnedNode();
-  runBuild(chooseNode(), ['--clean', '--types']);
+  runBuild(['--clean', '--types']);
   fs.writeFileSync(packageStamp, key);
 }
 
@@ -164,21 +121,22 @@ const packagesReady = () => read(packagesStamp) === packagesKey();
 const buildReady = () => read(buildStamp) === sourcesKey();
 
 async function setUp() {
-  if (packagesReady() && buildReady()) return chooseNode();
-  return withLock(path.join(root, '.setup-lock'), say, () => {
+  if (packagesReady() && buildReady()) return;
+  await withLock(path.join(root, '.setup-lock'), say, () => {
     if (!packagesReady()) installPackages();
-    const node = chooseNode();
-    if (!buildReady()) buildSources(node);
-    return node;
+    if (!buildReady()) buildSources();
   });
 }
 
 /** Runs the node in the foreground. The terminal and npm both deliver Ctrl-C; bin/kts.js takes the two as one. */
-function runNode(node) {
+function runNode() {
   const bin = path.join(root, 'bin', 'kts.js');
   // The command that the node suggests for use in a second terminal.
   const env = { ...process.env, KTS_COMMAND: path.join('bin', 'kts') };
-  const child = spawn(node, [bin, 'server-start', '--ui', ...process.argv.slice(3)], { stdio: 'inherit', env });
+  const child = spawn(process.execPath, [bin, 'server-start', '--ui', ...process.argv.slice(3)], {
+    stdio: 'inherit',
+    env,
+  });
   let asked = false;
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(signal, () => {
@@ -195,11 +153,15 @@ function runNode(node) {
   });
 }
 
-if (Number.parseInt(process.versions.node, 10) < 18)
-  give(`the set-up cannot run on ${process.version}; install Node ${NEEDED} or newer`);
+const [major, minor] = process.versions.node.split('.').map(Number);
+if (major < NEEDED.major || (major === NEEDED.major && minor < NEEDED.minor)) {
+  give(
+    `needs Node.js ${NEEDED.major}.${NEEDED.minor} or newer; this is ${process.version}; install it from nodejs.org`,
+  );
+}
 if (process.argv[2] === 'package') buildPackage();
 else if (process.argv[2] === 'built') process.exitCode = buildReady() ? 0 : 1;
 else {
-  const node = await setUp();
-  if (process.argv[2] === 'start') runNode(node);
+  await setUp();
+  if (process.argv[2] === 'start') runNode();
 }

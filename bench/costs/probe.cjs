@@ -3,7 +3,7 @@
  * virtual clock, and sees the same machine everywhere. Its counts therefore depend on neither load nor hardware.
  *
  * The probe is CommonJS and uses Node's internal bindings, because TypeScript, `node:inspector` and `node:v8` would load
- * modules whose cost is to be counted. The check runs only on the pinned Node.js.
+ * modules whose cost is to be counted. The process runs on the Node.js that the executables contain.
  */
 const timers = require('node:timers');
 const { internalBinding } = require('internal/test/binding');

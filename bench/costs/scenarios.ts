@@ -3,7 +3,6 @@ import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
-import manifest from '../../package.json' with { type: 'json' };
 import { nativeCrc } from '../../src/protocol/compression/native.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../src/protocol/messages/create-topics.ts';
 import { freePortsInARow } from '../../test/support/free-port.ts';
@@ -149,8 +148,6 @@ async function countZeroCopyFetch(cluster: Cluster): Promise<Counts | null> {
 /** Returns why this machine's counts would differ from the recorded ones, or null if they would not. */
 export function obstacleToCounting(): string | null {
   if (process.platform !== 'linux' || process.arch !== 'x64') return 'they are recorded for Linux on x86-64';
-  const pinned = manifest.devDependencies.node;
-  if (process.versions.node !== pinned) return `they need the pinned Node.js ${pinned}, not ${process.versions.node}`;
   if (!fs.existsSync('/usr/bin/ldd')) return 'the native packages load more slowly without /usr/bin/ldd';
   return nativeCrc() ? null : 'the optional package @node-rs/crc32 is not installed';
 }

@@ -10,6 +10,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fetchNode, PORTABLE_NODE } from '../../scripts/release/npm-packages.ts';
 
 const NODE_OPTIONS = [
   '--expose-internals',
@@ -78,7 +79,9 @@ export class SteppedProcess {
     fs.writeFileSync(path.join(home, 'random'), random);
     this.#outputFile = path.join(home, 'output.txt');
     const output = fs.openSync(this.#outputFile, 'w');
-    this.#child = spawn(process.execPath, [...NODE_OPTIONS, path.join(root, 'bin/kts.js'), ...args], {
+    // The counts include Node.js's own code, so they hold for one version only.
+    const node = fetchNode(PORTABLE_NODE, process.platform, process.arch);
+    this.#child = spawn(node, [...NODE_OPTIONS, path.join(root, 'bin/kts.js'), ...args], {
       cwd: home,
       stdio: ['ignore', output, output, 'pipe'],
       env: {

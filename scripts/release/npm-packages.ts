@@ -41,7 +41,7 @@ export function fetchPackage(name: string, version: string, integrity?: string):
   });
 }
 
-/** The Node.js in the executables: the newest release that npm has for every target. */
+/** The Node.js in the executables and in `npm run costs`: the newest release that npm has for every target. */
 export const PORTABLE_NODE = '26.15.0';
 
 /** Returns the path of Node's executable for a platform as `process.platform` and `process.arch` name it. */

@@ -21,8 +21,6 @@ export async function start(argv, io) {
   if (word === 'hung-up') { setImmediate(() => { throw new Error('write EIO'); }); await new Promise(setImmediate); return 129; }
   if (word === 'rejected') { Promise.reject(new Error('nobody waited')); return wait(); }
   if (word === 'warn') { process.emitWarning('a note', 'ExperimentalWarning'); return 0; }
-  if (word === 'node') { io.stdout.write(argv[1]); return 5; }
-  if (word === 'environment') { io.stdout.write(Object.keys(process.env).sort().join()); return 0; }
   if (word === 'hang') { io.stdout.write('ready\\n'); return wait(); }
   if (word === 'deaf') { io.onStop(() => io.stdout.write('asked\\n')); io.stdout.write('ready\\n'); return wait(); }
   if (word === 'serve') {
@@ -33,10 +31,9 @@ export async function start(argv, io) {
   }
   return 0;
 }`;
-/** Makes the running Node report an old version until it has handed over to the pinned Node. */
+/** Makes the running Node report an old version. */
 const PRETEND_OLD = `
-if (!process.env.KTS_HANDED_OVER || process.env.ALWAYS_OLD)
-  Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.1.0' } });
+Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.1.0' } });
 `;
 
 interface Ended {
@@ -170,56 +167,11 @@ describe.skipIf(process.platform === 'win32')('closed pipes and signals', () => 
 
 describe.skipIf(process.platform === 'win32')('a Node that is too old', () => {
   const old = () => ({ NODE_OPTIONS: `--require ${path.join(directory, 'old.cjs')}` });
-  const pinned = () => path.join(directory, 'node_modules', 'node', 'bin');
 
-  it('reports the required version if there is no pinned Node', async () => {
+  it('reports the required version', async () => {
     const result = await run(['code', '0'], old());
     expect(result.code).toBe(1);
     expect(result.stderr).toMatch(/^kts: needs Node\.js 26\.9 or newer; this is v.*\n$/);
-  });
-
-  it('passes arguments, streams, exit code and signals to and from the pinned Node', async () => {
-    fs.mkdirSync(pinned(), { recursive: true });
-    fs.symlinkSync(process.execPath, path.join(pinned(), 'node'));
-    expect(await run(['node', 'a b'], old())).toMatchObject({ code: 5, stdout: 'a b' });
-
-    const child = launch(['serve'], old());
-    const result = ended(child);
-    await readyOf(child);
-    child.kill('SIGTERM');
-    expect(await result).toMatchObject({ code: 0, stdout: 'ready\nstopping SIGTERM\n' });
-  });
-
-  it('finds the Node that is installed next to a scoped package', async () => {
-    const modules = path.join(directory, 'project', 'node_modules');
-    const root = path.join(modules, '@example', 'kts');
-    for (const name of ['bin', 'dist', 'package.json']) {
-      fs.cpSync(path.join(directory, name), path.join(root, name), { recursive: true });
-    }
-    fs.mkdirSync(path.join(modules, '.bin'));
-    fs.symlinkSync(process.execPath, path.join(modules, '.bin', 'node'));
-    const child = launch(['node', 'a b'], old(), path.join(root, 'bin', 'kts.js'));
-    expect(await ended(child)).toMatchObject({ code: 5, stdout: 'a b' });
-  });
-
-  it('kills the pinned Node if the launcher is killed', async () => {
-    const child = launch(['hang'], old());
-    const result = ended(child);
-    await readyOf(child);
-    child.kill('SIGKILL');
-    // Both processes hold the streams, so the streams close only when both have exited.
-    expect(await result).toEqual({ code: null, signal: 'SIGKILL', stdout: 'ready\n', stderr: '' });
-  });
-
-  it('clears the hand-over variable, so that child programs can hand over too', async () => {
-    const direct = await run(['environment'], { NODE_OPTIONS: '' });
-    expect(await run(['environment'], old())).toEqual(direct);
-  });
-
-  it('hands over only once', async () => {
-    const result = await run(['code', '0'], { ...old(), ALWAYS_OLD: '1' });
-    expect(result.code).toBe(1);
-    expect(result.stderr).toMatch(/^kts: needs Node\.js 26\.9/);
   });
 
   it('can parse the file', async () => {

@@ -13,11 +13,7 @@ import process from 'node:process';
 fs.appendFileSync('npm.log', process.argv.slice(2).join(' ') + '\\n');
 if (fs.existsSync('npm-fails')) process.exit(1);
 fs.rmSync('node_modules', { recursive: true, force: true });
-fs.mkdirSync('node_modules/node/bin', { recursive: true });
-fs.mkdirSync('node_modules/.bin', { recursive: true });
-if (fs.existsSync('no-pinned')) fs.writeFileSync('node_modules/node/bin/node', 'not for this machine', { mode: 0o755 });
-else fs.symlinkSync(process.execPath, 'node_modules/node/bin/node');
-fs.symlinkSync('../node/bin/node', 'node_modules/.bin/node');
+fs.mkdirSync('node_modules');
 `;
 const FAKE_BUILD = `
 import fs from 'node:fs';
@@ -47,7 +43,7 @@ afterEach(() => fs.rmSync(root, { recursive: true, force: true }));
 function setUp(words: readonly string[] = [], env: Record<string, string> = {}) {
   const child = spawn(process.execPath, [at('scripts/setup.mjs'), ...words], {
     cwd: root,
-    env: { PATH: process.env['PATH'], npm_execpath: at('npm/npm-cli.js'), npm_node_execpath: process.execPath, ...env },
+    env: { PATH: process.env['PATH'], npm_execpath: at('npm/npm-cli.js'), ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let stdout = '';
@@ -93,10 +89,13 @@ describe.skipIf(process.platform === 'win32')('the setup script', () => {
     expect(linesOf('build.log')).toEqual(['built']);
   });
 
-  it("falls back to the system's Node if the pinned Node does not run", async () => {
-    fs.writeFileSync(at('no-pinned'), '');
-    expect((await setUp()).code).toBe(0);
-    expect(fs.existsSync(at('node_modules/.bin/node'))).toBe(false);
+  it('names the required version of Node before it installs anything', async () => {
+    const old = "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '26.8.0' } });";
+    fs.writeFileSync(at('old.cjs'), old);
+    const result = await setUp([], { NODE_OPTIONS: `--require ${at('old.cjs')}` });
+    expect(result.code).toBe(1);
+    expect(result.stderr).toMatch(/^kts: needs Node\.js 26\.9 or newer; .*\n$/);
+    expect(linesOf('npm.log')).toEqual([]);
   });
 
   it('reports a failed installation in one line', async () => {

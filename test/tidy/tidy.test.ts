@@ -210,10 +210,10 @@ describe('bans', () => {
 describe('files', () => {
   const code = [...sources, ...listFiles('test').concat(listFiles('bench')).filter(isTypeScript).map(readSource)];
 
-  it('build the image on the pinned Node.js, without which it has no zero-copy fetch', () => {
+  it('build the image on the major version of Node.js that the package needs', () => {
     const read = (name: string) => fs.readFileSync(path.join(ROOT, name), 'utf8');
-    const base = `node:${JSON.parse(read('package.json')).devDependencies.node}-slim`;
-    expect(read('Dockerfile').match(/(?<=^FROM )\S+/gm)).toEqual([base, base]);
+    const [major] = /\d+/.exec(JSON.parse(read('package.json')).engines.node) ?? [];
+    expect(read('Dockerfile').match(/(?<=^FROM node:)\d+/gm)).toEqual([major, major]);
   });
 
   it('stay under the size limit', () => {

@@ -4,7 +4,7 @@
  *
  * offsets.topic.num.partitions=1 group.initial.rebalance.delay.ms=0 group.consumer.assignment.interval.ms=0
  *
- * Run: npx node test/coordinator/group/parity/record.ts HOST:PORT [FILE]
+ * Run: node test/coordinator/group/parity/record.ts HOST:PORT [FILE]
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
