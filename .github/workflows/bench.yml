@@ -23,9 +23,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false, fetch-depth: 0 }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - name: Build the last release
         env:
@@ -43,5 +43,5 @@ jobs:
       # Equal builds get this verdict in one row of 70, so it is a warning instead of a failure.
       - name: Warn about rows that were worse in every pass
         run: sed -n 's/^\(.*\)  worse$/::warning title=Slower than the last release::\1/p' bench.txt
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: { name: bench, path: bench.json }

@@ -22,18 +22,18 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with: { python-version: '3.15' }
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: { go-version: '1.27', cache: false }
       # It installs MySQL, OpenSearch, SeaweedFS, Kerberos and Prometheus.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       # The tutorials run as other users, who must be able to read the checkout, or in user namespaces.
       - name: Prepare the runner
@@ -59,11 +59,11 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with: { python-version: '3.15' }
       - run: npm run ${{ runner.os == 'macOS' && 'test' || 'test:portable' }}
       - name: The tour, with the package
@@ -77,7 +77,7 @@ jobs:
         run: |
           npm run test:platforms -- --required executable wheel
           KTS_PYPI_NAME=$PYPI_NAME npm run build:release -- ${{ matrix.target }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: matrix.target != 'darwin-x64'
         with:
           name: assets-${{ matrix.target }}
@@ -90,20 +90,20 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm run test:platforms -- --required bun deno
       - run: npm run build:release -- packages chart
         env:
           KTS_NPM_NAME: ${{ vars.KTS_NPM_NAME }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: assets-packages
           path: release/assets/*.tgz
           if-no-files-found: error
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: description
           path: |
@@ -122,9 +122,9 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm run test:platforms -- --required image
         if: matrix.arch == 'amd64'
@@ -136,7 +136,7 @@ jobs:
           image=$(cat release/image.txt)
           docker tag "$image" "$image-$ARCH"
           docker save --output "release/image-$ARCH.tar" "$image-$ARCH"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: github.ref_type == 'tag'
         with:
           name: image-${{ matrix.arch }}
@@ -151,11 +151,11 @@ jobs:
       KTS_TEST_KUBE_CONTEXT: kind-kts
       KTS_TEST_IMAGE: kts:check
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 25 }
       - name: Start a cluster that has the image
         run: |
@@ -173,11 +173,11 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - uses: actions/configure-pages@v5
+      - uses: actions/configure-pages@v6
         id: pages
       - run: npm run build:release -- site
         env:
@@ -199,11 +199,11 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { pattern: assets-*, merge-multiple: true, path: assets }
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { pattern: image-*, merge-multiple: true }
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: { name: description }
       - name: Write the checksums
         working-directory: assets
