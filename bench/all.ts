@@ -1,5 +1,5 @@
 /**
- * Measures every table of the manual, one benchmark after the other, and then writes the tables.
+ * Measures every table of the manual within an hour, and then writes the tables.
  * Run: npm run bench:all -- [--list] [--only NUMBER,...]
  */
 import { spawnSync } from 'node:child_process';
@@ -13,39 +13,14 @@ const ROOT = path.resolve(import.meta.dirname, '..');
 
 /** The loads that create many files come first, because ext4 creates files slowly after many deletions. */
 const BENCHMARKS = [
-  'run.ts --only start,perf-1k,memory',
-  'run.ts --only partitions --engine kts --partitions 2000',
-  'run.ts --only partitions --engine kts --partitions 20000',
-  'run.ts --only beside-none,beside-slow-disk,beside-zstd,beside-backlog,beside-elsewhere,beside-backlog-8,beside-threads',
-  'run.ts --only beside-admin,beside-partitions,beside-keyed,beside-keyed-lz4,beside-keyed-kcat',
-  'run.ts --only perf-latency,consume-1k,keyed,drain',
-  'run.ts --only cpu-produce,cpu-zstd,cpu-gzip,cpu-snappy,cpu-lz4,cpu-fetch,cpu-perf,cpu-request,cpu-paced,cpu-tls,cpu-threads',
+  'run.ts --only start,beside-none,beside-slow-disk,beside-partitions,beside-backlog',
+  'run.ts --only cpu-produce,cpu-perf,cpu-zstd,cpu-lz4,cpu-fetch,cpu-request,cpu-paced,perf-1k,consume-1k,kcat-p,memory',
+  'run.ts --only cpu-tls',
   'run.ts --only peak-memory --runs 1',
-  'run.ts --only client-state',
-  'run.ts --only tls,tls-kcat,log-ins,kerberos',
-  'run.ts --only old-consumer',
-  'run.ts --only acls --engine kts --runs 15',
-  'run.ts --only schema-registry,schema-codecs,decode,short,added-brokers --engine kts',
-  'run.ts --only tail-source,queries,files --engine kts',
-  'cluster.ts --only leader,tls,failover',
-  'cluster.ts --only light,everyday',
-  'cluster.ts --only idle --engine kts',
-  'cluster.ts --only sustained',
-  'codec.ts',
-  'testing.ts',
+  'cluster.ts --only everyday,sustained',
   'library.ts',
-  'worker.ts --runs 3',
-  'state.ts --records 2000000 --limit 45',
-  'mirror.ts',
-  'tiered.ts',
-  'connect.ts',
-  'connect.ts --mysql --only capture,large',
-  'dashboard.ts',
-  'round-trips.ts',
-  'large-cluster.ts',
-  'top.ts',
-  'tunnel.ts',
-  'run.ts --only retention',
+  'run.ts --only commands,short,queries --engine kts',
+  'round-trips.ts --only tail,member,consume,produce --engine kts',
 ];
 
 /** Reports whether the script has succeeded. */
@@ -64,14 +39,15 @@ function main(): void {
     for (const { number, command } of chosen) console.log(`${number}: ${command}`);
     return;
   }
-  // A load that fails must leave a gap in its table, and not the figure of an earlier version.
-  if (wanted === undefined) fs.writeFileSync(path.join(ROOT, RESULT_FILE), '[]\n');
+  // A load that fails must not leave the figure of an earlier run.
+  if (wanted === undefined) fs.rmSync(path.join(ROOT, RESULT_FILE), { force: true });
   const failed: string[] = [];
   for (const { number, command } of chosen) {
     console.log(`\n== ${number}: ${command} (at ${Math.round(process.uptime())} s)`);
     if (!runScript(`${command} --record ${RESULT_FILE}`)) failed.push(number);
   }
   const isPublished = runScript('publish.ts');
+  console.log(`\nThe benchmarks took ${Math.round(process.uptime() / 60)} minutes.`);
   if (failed.length > 0) console.error(`some benchmarks failed; repeat them with --only ${failed}`);
   if (failed.length > 0 || !isPublished) process.exitCode = 1;
 }

@@ -1,6 +1,6 @@
 /**
  * Measures building, iterating, validating and reading record batches, per record and codec.
- * Run: npx node bench/batch.ts
+ * Run: node bench/batch.ts
  */
 
 import { BatchWriter } from '../src/client/producer/batch-writer.ts';

@@ -136,8 +136,7 @@ async function main(): Promise<void> {
   }
   const outcomes = report(given.names, readings);
   if (given.json !== undefined) fs.writeFileSync(given.json, `${JSON.stringify(outcomes, null, 2)}\n`);
-  if (given.record !== undefined)
-    recordFigures(given.record, 'npm run bench:cluster --', figuresOf(outcomes, 'cluster-'));
+  if (given.record !== undefined) recordFigures(given.record, figuresOf(outcomes, 'cluster-'));
 }
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));

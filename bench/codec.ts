@@ -1,6 +1,6 @@
 /**
  * Compares generated codecs with closures and hand-written codecs, including the cost of first use.
- * Run: npx node bench/codec.ts [--types] [--record FILE]; `--types` also measures how long tsc takes for the schemas.
+ * Run: node bench/codec.ts [--types]; `--types` also measures how long tsc takes for the schemas.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,16 +22,14 @@ import { produceRequest } from '../src/protocol/messages/produce.ts';
 import type { Encodable, Message } from '../src/protocol/schema.ts';
 import { schemaOf } from '../test/protocol/schemas.ts';
 import * as hand from './codec-hand.ts';
-import { recordFigures } from './harness/results.ts';
 
-const { values: options } = parseArgs({ options: { types: { type: 'boolean' }, record: { type: 'string' } } });
+const { values: options } = parseArgs({ options: { types: { type: 'boolean' } } });
 
 const ROUNDS = 9;
 const ROUND_MS = 120;
 
 interface Case {
   /** The name in the result file. */
-  readonly key: string;
   readonly title: string;
   readonly message: Message;
   readonly version: number;
@@ -114,7 +112,6 @@ const POOLED = Buffer.alloc(256 * 1024);
 
 const CASES: readonly Case[] = [
   {
-    key: 'produce-1',
     title: 'Produce v9, 1 partition',
     message: produceRequest,
     version: 9,
@@ -122,7 +119,6 @@ const CASES: readonly Case[] = [
     ...produceHand,
   },
   {
-    key: 'produce-100',
     title: 'Produce v9, 100 partitions',
     message: produceRequest,
     version: 9,
@@ -130,7 +126,6 @@ const CASES: readonly Case[] = [
     ...produceHand,
   },
   {
-    key: 'fetch-empty',
     title: 'Fetch v12, 100, no records',
     message: fetchResponse,
     version: 12,
@@ -138,7 +133,6 @@ const CASES: readonly Case[] = [
     ...fetchHand,
   },
   {
-    key: 'fetch',
     title: 'Fetch v12, 100, 1 KB each',
     message: fetchResponse,
     version: 12,
@@ -146,7 +140,6 @@ const CASES: readonly Case[] = [
     ...fetchHand,
   },
   {
-    key: 'fetch-pooled',
     title: 'Fetch v12, 100, 1 KB each, pooled',
     message: fetchResponse,
     version: 12,
@@ -155,7 +148,6 @@ const CASES: readonly Case[] = [
     ...fetchHand,
   },
   {
-    key: 'metadata',
     title: 'Metadata v12, 5,000',
     message: metadataResponse,
     version: 12,
@@ -198,10 +190,8 @@ function runDecoder(decode: DecodeFunction): (bytes: Buffer) => unknown {
   return (bytes) => decode(bytes, 0, bytes.length, cursor);
 }
 
-function row(key: string, title: string, contenders: readonly (() => unknown)[]): void {
+function row(title: string, contenders: readonly (() => unknown)[]): void {
   const [generated, closures, byHand] = measure(contenders) as [number, number, number];
-  if (options.record !== undefined)
-    recordFigures(options.record, 'npx node bench/codec.ts', { [key]: { generated, closures, hand: byHand } });
   const number = (value: number) => Math.round(value).toLocaleString('en').padStart(12);
   const ratio = (value: number) => value.toFixed(1).padStart(6);
   console.log(
@@ -211,7 +201,7 @@ function row(key: string, title: string, contenders: readonly (() => unknown)[])
 
 function compareForms(): void {
   console.log(`${'ns per message'.padEnd(42)}   generated    closures        hand   vs closures, hand`);
-  for (const { key, title, message, version, value, handEncode, handDecode, allocate = Buffer.allocUnsafe } of CASES) {
+  for (const { title, message, version, value, handEncode, handDecode, allocate = Buffer.allocUnsafe } of CASES) {
     const plan = planMessage(message, version);
     const encoders = [generatedEncoder(plan, version) as EncodeFunction, closureEncoder(plan, version)].map((encode) =>
       runEncoder(encode, allocate),
@@ -222,13 +212,13 @@ function compareForms(): void {
       if (!encode(value as never, allocate).equals(bytes)) throw new Error(`${title}: the encoders disagree`);
     }
     const [encode, closureEncode] = encoders as [(value: unknown) => Buffer, (value: unknown) => Buffer];
-    row(`encode-${key}`, `encode ${title}`, [
+    row(`encode ${title}`, [
       () => encode(value),
       () => closureEncode(value),
       () => handEncode(value as never, allocate),
     ]);
     const [decode, closureDecode] = decoders as [(bytes: Buffer) => unknown, (bytes: Buffer) => unknown];
-    row(`decode-${key}`, `decode ${title}`, [() => decode(bytes), () => closureDecode(bytes), () => handDecode(bytes)]);
+    row(`decode ${title}`, [() => decode(bytes), () => closureDecode(bytes), () => handDecode(bytes)]);
   }
 }
 

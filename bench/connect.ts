@@ -2,7 +2,7 @@
  * Measures a Connect worker that captures changes from PostgreSQL or MySQL, beside Java's Connect with Debezium. It needs
  * Java, Maven, PostgreSQL or micromamba, and a build of kts. The full size needs 12 GB of disk.
  * Run: node bench/connect.ts [--only start,capture,incremental,large] [--rows 1000000] [--engine kts|java] [--schemas]
- *   [--mysql] [--cpu-prof DIRECTORY] [--record FILE]
+ *   [--mysql] [--cpu-prof DIRECTORY]
  */
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -14,7 +14,7 @@ import { measureCapture, measureIncremental, measureLarge, measureStart } from '
 import { startMySql, startPostgres } from './connect/source-database.ts';
 import { type Setup, WORKER_ENGINES, type WorkerEngine } from './connect/worker-process.ts';
 import { Broker, KTS_BIN } from './harness/broker.ts';
-import { checkRecordable, type Figures, recordFigures } from './harness/results.ts';
+import type { Figures } from './harness/results.ts';
 
 const MIN_ROWS = 10_000;
 const LARGE_FACTOR = 5;
@@ -27,10 +27,8 @@ const { values } = parseArgs({
     mysql: { type: 'boolean' },
     schemas: { type: 'boolean' },
     'cpu-prof': { type: 'string' },
-    record: { type: 'string' },
   },
 });
-checkRecordable(values, ['rows', 'engine', 'schemas', 'cpu-prof']);
 const rows = Number(values.rows ?? 1_000_000);
 if (!Number.isInteger(rows) || rows < MIN_ROWS) throw new Error(`--rows must be an integer of ${MIN_ROWS} or more`);
 const engines = WORKER_ENGINES.filter((engine) => engine === (values.engine ?? engine));
@@ -65,7 +63,6 @@ async function runLoads(setup: Setup): Promise<void> {
   for (const load of loads) {
     const figures = await load(setup);
     console.table(figures);
-    if (values.record !== undefined) recordFigures(values.record, 'npx node bench/connect.ts', figures);
   }
 }
 

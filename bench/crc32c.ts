@@ -1,4 +1,4 @@
-/** Compares the table-based CRC-32C with the native package. Run: npx node bench/crc32c.ts */
+/** Compares the table-based CRC-32C with the native package. Run: node bench/crc32c.ts */
 
 import { crc32c, crc32cWithTables } from '../src/protocol/batch/crc32c.ts';
 import { nativeCrc } from '../src/protocol/compression/native.ts';

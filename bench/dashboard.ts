@@ -1,7 +1,7 @@
 /**
  * Measures the dashboard: page weight, message latency, search throughput, lists and diagnosis of a large cluster, and its
  * idle cost.
- * Run: node bench/dashboard.ts [--megabytes N] [--topics N] [--groups N] [--idle-seconds N] [--only NAME,...] [--record FILE]
+ * Run: node bench/dashboard.ts [--megabytes N] [--topics N] [--groups N] [--idle-seconds N] [--only NAME,...]
  * The names are idle, page, messages and lists.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -15,7 +15,6 @@ import { parseArgs } from 'node:util';
 import { type Client, connect } from '../src/entry/client.ts';
 import { KTS_BIN } from './harness/broker.ts';
 import { cleanEnvironment, cpuSeconds, residentMegabytes, run, sleep } from './harness/programs.ts';
-import { checkRecordable, type Figures, recordFigures } from './harness/results.ts';
 import { median } from './harness/rows.ts';
 
 const RUNS = 5;
@@ -29,10 +28,8 @@ const { values } = parseArgs({
     groups: { type: 'string' },
     'idle-seconds': { type: 'string', default: '30' },
     only: { type: 'string', default: 'idle,page,messages,lists' },
-    record: { type: 'string' },
   },
 });
-checkRecordable(values, ['megabytes', 'topics', 'groups']);
 const options = { megabytes: '1000', topics: '5000', groups: '10000', ...values };
 const home = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-dashboard-'));
 const children = new Set<ChildProcess>();
@@ -123,7 +120,7 @@ async function produce(client: Client, topic: string, megabytes: number): Promis
   await Promise.all([lane(), lane(), lane(), lane()]);
 }
 
-async function measureIdle(): Promise<Figures> {
+async function measureIdle(): Promise<void> {
   const megabytes = Math.min(200, Number(options.megabytes));
   const seconds = Number(options['idle-seconds']);
   const sides = [false, true].map((hasDashboard) => ({ hasDashboard, starts: [] as number[], rates: [] as number[] }));
@@ -146,11 +143,9 @@ async function measureIdle(): Promise<Figures> {
   await sleep(seconds * 1000);
   const share = ((cpuSeconds(node.pid) - before) / seconds) * 100;
   report('idle node with its dashboard', `${share.toFixed(2)} % of a core`, 'under 1 %');
-  const ratio = (field: 'starts' | 'rates') => median(sides[1]?.[field] ?? []) / median(sides[0]?.[field] ?? []);
-  return { 'ui-idle': { percent: share, startRatio: ratio('starts'), produceRatio: ratio('rates') } };
 }
 
-async function measurePage(): Promise<Figures> {
+async function measurePage(): Promise<void> {
   await using node = await startNode(true);
   const { url } = node;
   const assets = [...(await (await fetch(url)).text()).matchAll(/"(assets\/[^"]+)"/g)].map(([, name]) => name);
@@ -164,10 +159,9 @@ async function measurePage(): Promise<Figures> {
   const kilobytes = sizes.reduce((sum, size) => sum + size) / 1000;
   report('first page, compressed', `${kilobytes.toFixed(0)} KB`, 'under 300 KB');
   report('first page and its data, without rendering', `${firstMs.toFixed(0)} ms`, 'under 300 ms');
-  return { 'ui-page': { kilobytes, ms: firstMs } };
 }
 
-async function measureMessages(): Promise<Figures> {
+async function measureMessages(): Promise<void> {
   const megabytes = Number(options.megabytes);
   await using node = await startNode(false);
   const { bootstrapServers } = node;
@@ -194,7 +188,6 @@ async function measureMessages(): Promise<Figures> {
   const rate = (ms: number) => (megabytes / ms) * 1000;
   const rates = [searchMs, grepMs].map((ms) => rate(ms).toFixed(0)).join(' / ');
   report('text search, dashboard / kts grep', `${rates} MB/s`, `${(grepMs / searchMs).toFixed(2)}; at least 0.7`);
-  return { ...newest, 'ui-search': { dashboard: rate(searchMs), grep: rate(grepMs) } };
 }
 
 /** Every topic has a record and every group has not read it, so that the dashboard must measure each group's lag. */
@@ -217,7 +210,7 @@ async function createLargeCluster(bootstrapServers: string): Promise<void> {
   await Promise.all(Array.from({ length: 50 }, lane));
 }
 
-async function measureLists(): Promise<Figures> {
+async function measureLists(): Promise<void> {
   await using node = await startNode(false);
   await createLargeCluster(node.bootstrapServers);
   await using dashboard = await startDashboard(node.bootstrapServers);
@@ -259,10 +252,6 @@ async function measureLists(): Promise<Figures> {
     `${diagnosis.ms.toFixed(0)} / ${diagnosis.slowestMs.toFixed(0)} ms`,
     'under 1000 ms',
   );
-  return {
-    'ui-lists': { firstMs, slowestMs: Math.max(...times.flat()), megabytes: peakMegabytes },
-    'ui-diagnosis': diagnosis,
-  };
 }
 
 const MEASUREMENTS = new Map(
@@ -273,8 +262,7 @@ try {
   for (const name of options.only.split(',')) {
     const measurement = MEASUREMENTS.get(name);
     if (measurement === undefined) throw new Error(`unknown measurement '${name}'`);
-    const figures = await measurement();
-    if (options.record !== undefined) recordFigures(options.record, 'npx node bench/dashboard.ts', figures);
+    await measurement();
   }
 } finally {
   for (const child of children) child.kill('SIGKILL');

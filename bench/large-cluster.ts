@@ -1,7 +1,7 @@
 /**
  * Measures admin commands on one node with many topics and groups. Each topic has one partition with a few records, and
  * each group is behind in its share of the topics. `--bin` measures the commands of another build against this build's node.
- * Run: node bench/large-cluster.ts [--topics N] [--groups N] [--runs N] [--bin FILE] [--record FILE]
+ * Run: node bench/large-cluster.ts [--topics N] [--groups N] [--runs N] [--bin FILE]
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -12,7 +12,7 @@ import { type Broker, KTS_BIN, withKtsBroker } from './harness/broker.ts';
 import { fillTopics } from './harness/many-topics.ts';
 import { range } from './harness/offsets.ts';
 import { killPrograms, run, settleDisk } from './harness/programs.ts';
-import { checkRecordable, type Figures, medianFigures, recordFigures } from './harness/results.ts';
+import { type Figures, medianFigures } from './harness/results.ts';
 
 const WEEK_MS = 604_800_000;
 const TIMEOUT_MS = 600_000;
@@ -24,10 +24,8 @@ const { values } = parseArgs({
     groups: { type: 'string' },
     runs: { type: 'string', default: '3' },
     bin: { type: 'string' },
-    record: { type: 'string' },
   },
 });
-checkRecordable(values, ['topics', 'groups', 'bin']);
 const topics = range(Number(values.topics ?? 5_000)).map((index) => `topic-${index}`);
 const groupCount = Number(values.groups ?? 1_000);
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-'));
@@ -68,7 +66,6 @@ try {
     for (const [name, argsOf] of Object.entries(COMMANDS))
       figures[`large-cluster-${name}`] = await measure(broker, argsOf);
     console.table(figures);
-    if (values.record !== undefined) recordFigures(values.record, 'npx node bench/large-cluster.ts', figures);
   });
 } finally {
   killPrograms();

@@ -254,18 +254,13 @@ async function fill(broker: Broker, topic: string, load: Load): Promise<void> {
 /** The records per second of each run, by library. */
 type Rates = Record<string, number[]>;
 
-/** Records the rows of two tables: the kts client's and that of the kafkajs API. */
 function record(file: string, load: Load, results: ReadonlyMap<string, readonly Outcome[]>): void {
   const columns: Record<string, number> = {};
   for (const [name, outcomes] of results) {
     const column = name.replaceAll(/\W+/g, '-');
     columns[column] = median(outcomes.map((one) => one.recordsPerSecond));
-    columns[`${column}-memory`] = median(outcomes.map((one) => one.peakMegabytes));
   }
-  recordFigures(file, 'npx node bench/library.ts', {
-    ...(results.has('kts') && { [`client-${load.name}`]: columns }),
-    ...(results.has('kts/kafkajs') && { [`api-${load.name}`]: columns }),
-  });
+  recordFigures(file, { [`client-${load.name}`]: columns });
 }
 
 async function runLoad(broker: Broker, load: Load, given: ReturnType<typeof options>): Promise<Rates> {

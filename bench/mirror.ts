@@ -1,6 +1,6 @@
 /**
  * Measures `kts mirror` between two kts nodes, and MirrorMaker 2 with its defaults, which needs Java and Maven.
- * Run: node bench/mirror.ts [--only plain,zstd,partitions,large,idle] [--record FILE]
+ * Run: node bench/mirror.ts [--only plain,zstd,partitions,large,idle]
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,7 +16,7 @@ import { type Broker, KTS_BIN, withKtsBroker } from './harness/broker.ts';
 import { range, recordCount } from './harness/offsets.ts';
 import { fill, jsonLine } from './harness/producing.ts';
 import { cpuSeconds, residentMegabytes, settleDisk, sleep } from './harness/programs.ts';
-import { type Figures, recordFigures } from './harness/results.ts';
+import type { Figures } from './harness/results.ts';
 import { median, percentile } from './harness/rows.ts';
 
 const RECORD_BYTES = 1_024;
@@ -43,7 +43,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 };
 
 const { values } = parseArgs({
-  options: { only: { type: 'string' }, record: { type: 'string' } },
+  options: { only: { type: 'string' } },
 });
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-'));
 
@@ -174,7 +174,6 @@ try {
       withKtsBroker(directory, (source) => withKtsBroker(directory, (target) => measureIdle(source, target)));
     const figures = await (load === undefined ? idle() : measureLoad(name, load));
     console.table(figures);
-    if (values.record !== undefined) recordFigures(values.record, 'npx node bench/mirror.ts', figures);
   }
 } finally {
   fs.rmSync(directory, { recursive: true, force: true });

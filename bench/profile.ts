@@ -1,6 +1,6 @@
 /**
  * Summarizes a CPU profile from `npm run bench -- --cpu-prof DIR` by self time and total time.
- * Run: npx node bench/profile.ts FILE.cpuprofile [ROWS]
+ * Run: node bench/profile.ts FILE.cpuprofile [ROWS]
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -57,7 +57,7 @@ function print(title: string, found: Map<string, number>, total: number, rows: n
 
 const [file, rows = '25'] = process.argv.slice(2);
 if (file === undefined) {
-  process.stderr.write('usage: npx node bench/profile.ts FILE.cpuprofile [ROWS]\n');
+  process.stderr.write('usage: node bench/profile.ts FILE.cpuprofile [ROWS]\n');
   process.exitCode = 1;
 } else {
   const { own, all } = times(JSON.parse(fs.readFileSync(file, 'utf8')) as Profile);

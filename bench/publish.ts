@@ -1,4 +1,4 @@
-/** Writes the figures of bench/results.json into the README and the docs. Run: npx node bench/publish.ts */
+/** Writes the figures of bench/results.json into the README and the docs. Run: node bench/publish.ts */
 import fs from 'node:fs';
 import path from 'node:path';
 import { PAGES, RESULT_FILE, renderPage } from './harness/pages.ts';

@@ -1,6 +1,6 @@
 /**
  * Counts the sequential round trips of commands to three distant brokers, beside those of kcat.
- * Run: npx node bench/round-trips.ts --help
+ * Run: node bench/round-trips.ts --help
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,7 @@ import { type Counts, DistantLink } from './harness/distant-link.ts';
 import { checkRecordable, recordFigures } from './harness/results.ts';
 import { brokerProperties, FORMAT_USER, USER } from './harness/security-setup.ts';
 
-const USAGE = `npx node bench/round-trips.ts [--only NAME,...] [--engine kts|kafka] [--rtt MS] [--kts DIR] [--trace] [--record FILE]
+const USAGE = `node bench/round-trips.ts [--only NAME,...] [--engine kts|kafka] [--rtt MS] [--kts DIR] [--trace] [--record FILE]
 
   --only NAME,...   only these: ${Object.keys(FAR_LOADS).join(', ')}
   --engine NAME     only this cluster
@@ -103,8 +103,7 @@ async function measure(engine: Engine, names: readonly string[]): Promise<void> 
       const figures = { kts: await kts(far, count), ...(runsKcat && { kcat: await kcat(far, count) }) };
       const rival = figures.kcat === undefined ? '' : `, kcat ${figures.kcat}`;
       console.log(`${engine}: ${name}: ${figures.kts} round trips (target ${target}${rival})`);
-      if (values.record !== undefined)
-        recordFigures(values.record, 'npx node bench/round-trips.ts', { [`trips-${engine}-${name}`]: figures });
+      if (values.record !== undefined) recordFigures(values.record, { [`trips-${engine}-${name}`]: figures });
     }
   } finally {
     await cluster.close();

@@ -42,7 +42,7 @@ import { memory } from './loads/memory.ts';
 import { noNeighbour, partitionsNeighbour, slowDiskNeighbour, zstdNeighbour } from './loads/neighbours.ts';
 import { oldConsumer } from './loads/old-consumer.ts';
 import { DEFAULT_PARTITIONS, manyPartitions } from './loads/partitions.ts';
-import { peakMemory } from './loads/peak-memory.ts';
+import { peakMemory, peakMemoryOverTls } from './loads/peak-memory.ts';
 import { growingConnections, kcatProduce, perf1k, perf100, perfLatency, small } from './loads/produce.ts';
 import { files } from './loads/queries/files.ts';
 import { queries } from './loads/queries/load.ts';
@@ -139,6 +139,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   tls: { needs: 'java', run: tls },
   'tls-kcat': { needs: 'kcat', run: kcatOverTls },
   'peak-memory': { run: peakMemory },
+  'peak-memory-tls': { run: peakMemoryOverTls },
   'client-state': { isLong: true, run: clientState },
   'cpu-tls': { run: tlsCost },
   'cpu-threads': { run: threadsCost },
@@ -298,7 +299,7 @@ async function main(): Promise<void> {
   );
   // The files are rewritten after each load, so that an interrupted run keeps its results.
   const save = () => {
-    if (given.record !== undefined) recordFigures(given.record, 'npm run bench --', figuresOf(outcomes()));
+    if (given.record !== undefined) recordFigures(given.record, figuresOf(outcomes()));
     if (given.json === undefined) return;
     const result = {
       machine: about,

@@ -2,7 +2,7 @@
  * Measures an exactly-once count per key in kts's worker, Kafka Streams and Quix Streams, against one broker, and verifies
  * the final counts. Each program first counts records that warm it up. The measured records wait in an open transaction, and
  * the time runs from its commit until the program has committed them, or until `--limit`. Memory is the peak of the process.
- * Run: node [--cpu-prof] bench/state.ts [--rivals streams,quix|none] [--keys N] [--records N] [--limit SECONDS] [--record FILE]
+ * Run: node [--cpu-prof] bench/state.ts [--rivals streams,quix|none] [--keys N] [--records N] [--limit SECONDS]
  * It runs the build. Node.js options also apply to the worker.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -18,7 +18,6 @@ import { fetchOffsets } from '../src/client/admin/committed-offsets.ts';
 import { type Client, connect, type Producer } from '../src/entry/client.ts';
 import { Broker, KTS_BIN } from './harness/broker.ts';
 import { cleanEnvironment, cpuSeconds, peakMegabytes, run, settleDisk, sleep } from './harness/programs.ts';
-import { recordFigures } from './harness/results.ts';
 
 const PARTITIONS = [0, 1, 2];
 const RECORDS_PER_KEY = 3;
@@ -173,7 +172,6 @@ const { values } = parseArgs({
     keys: { type: 'string', default: '1000000' },
     records: { type: 'string' },
     limit: { type: 'string' },
-    record: { type: 'string' },
   },
 });
 const keys = positive('keys', values.keys);
@@ -200,7 +198,6 @@ try {
     figures[`state-${keys}-${name}`] = result;
   }
   console.table(figures);
-  if (values.record !== undefined) recordFigures(values.record, 'npx node bench/state.ts', figures);
 } finally {
   await broker.stop();
   fs.rmSync(directory, { recursive: true, force: true });

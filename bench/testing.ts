@@ -1,6 +1,6 @@
 /**
  * Measures the built `kts/testing`: how long a cluster and its events take, and whether many clusters leave anything behind.
- * Run: node bench/testing.ts [--runs N] [--record FILE]
+ * Run: node bench/testing.ts [--runs N]
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type * as ClientApi from '../src/entry/client.ts';
 import type * as TestingApi from '../src/entry/testing.ts';
-import { type Figures, recordFigures } from './harness/results.ts';
+import type { Figures } from './harness/results.ts';
 import { median } from './harness/rows.ts';
 
 const OPTIONS = { brokers: 3, topics: { orders: { partitions: 3 } } };
@@ -97,7 +97,7 @@ function inChild<Result>(name: string): Result {
 }
 
 function main(): void {
-  const { values } = parseArgs({ options: { runs: { type: 'string', default: '9' }, record: { type: 'string' } } });
+  const { values } = parseArgs({ options: { runs: { type: 'string', default: '9' } } });
   const runs = Array.from({ length: Number(values.runs) }, () => inChild<Samples>('times'));
   const rows = Object.keys(runs[0] ?? {}).map((name) => {
     const all = runs.flatMap((samples) => samples[name] ?? []);
@@ -105,7 +105,6 @@ function main(): void {
   });
   const figures = { ...Object.fromEntries(rows), ...inChild<Figures>('growth') };
   console.table(figures);
-  if (values.record !== undefined) recordFigures(values.record, 'npx node bench/testing.ts', figures);
 }
 
 if (process.argv[2] === '--child')

@@ -1,11 +1,11 @@
 /**
  * Measures tiered storage: beside Apache Kafka with Aiven's plugin on a directory, on S3 with added latency, and with
  * many remote segments. The full size needs 30 GB of disk.
- * Run: node bench/tiered.ts [--only directory,s3,segments] [--megabytes 5120] [--segments 100000] [--record FILE]
+ * Run: node bench/tiered.ts [--only directory,s3,segments] [--megabytes 5120] [--segments 100000]
  */
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { checkRecordable, type Figures, recordFigures } from './harness/results.ts';
+import type { Figures } from './harness/results.ts';
 import { measureManySegments } from './tiered/many-segments.ts';
 import { measureDirectory, measureS3 } from './tiered/stores.ts';
 
@@ -14,10 +14,8 @@ const { values } = parseArgs({
     only: { type: 'string' },
     megabytes: { type: 'string' },
     segments: { type: 'string' },
-    record: { type: 'string' },
   },
 });
-checkRecordable(values, ['megabytes', 'segments']);
 const megabytes = Number(values.megabytes ?? 5_120);
 
 /** `segments` comes last, because ext4 creates files slowly for minutes after its files are deleted. */
@@ -33,5 +31,4 @@ for (const name of values.only?.split(',') ?? Object.keys(LOADS)) {
   if (load === undefined) throw new Error(`there is no load '${name}'`);
   const figures = await load();
   console.table(figures);
-  if (values.record !== undefined) recordFigures(values.record, 'npx node bench/tiered.ts', figures);
 }

@@ -1,6 +1,6 @@
 /**
  * Measures the live view of `kts top` on a pseudo-terminal: how soon it appears, how soon it reacts to a key, and its
- * peak memory. Run: node bench/top.ts [--only NAME,...] [--seconds N] [--runs N] [--record FILE]
+ * peak memory. Run: node bench/top.ts [--only NAME,...] [--seconds N] [--runs N]
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -16,7 +16,7 @@ import { DistantLink } from './harness/distant-link.ts';
 import { fillTopics } from './harness/many-topics.ts';
 import { range } from './harness/offsets.ts';
 import { peakMegabytes, settleDisk } from './harness/programs.ts';
-import { checkRecordable, type Figures, medianFigures, recordFigures } from './harness/results.ts';
+import { type Figures, medianFigures } from './harness/results.ts';
 
 const KEY_INTERVAL_MS = 50;
 const ROUND_TRIP_MS = 300;
@@ -31,10 +31,8 @@ const { values } = parseArgs({
     only: { type: 'string' },
     seconds: { type: 'string' },
     runs: { type: 'string', default: '3' },
-    record: { type: 'string' },
   },
 });
-checkRecordable(values, ['seconds']);
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-'));
 const topicsOf = (count: number) => range(count).map((index) => `topic-${index}`);
 
@@ -127,7 +125,6 @@ try {
     });
   }
   console.table(figures);
-  if (values.record !== undefined) recordFigures(values.record, 'npx node bench/top.ts', figures);
 } finally {
   fs.rmSync(directory, { recursive: true, force: true });
 }

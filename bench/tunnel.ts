@@ -1,6 +1,6 @@
 /**
  * Compares kcat's rates through `kts tunnel` with its direct rates, in alternating runs.
- * Run: npx node bench/tunnel.ts [--record FILE]
+ * Run: node bench/tunnel.ts
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,10 +8,9 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { KTS_BIN, withKtsBroker } from './harness/broker.ts';
 import { cleanEnvironment, MEGABYTE, peakMegabytes, run } from './harness/programs.ts';
-import { type Figures, medianFigures, recordFigures } from './harness/results.ts';
+import { type Figures, medianFigures } from './harness/results.ts';
 
 const RECORDS = 500_000;
 const RECORD_BYTES = 1024;
@@ -19,7 +18,6 @@ const RUNS = 5;
 /** With its default limits, kcat pauses for a second whenever its queue is full. */
 const QUEUE_LIMITS = ['-X', 'queued.min.messages=2000000', '-X', 'queued.max.messages.kbytes=2000000'];
 
-const { values } = parseArgs({ options: { record: { type: 'string' } } });
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-tunnel-'));
 const input = path.join(directory, 'records.txt');
 const LOADS: Readonly<Record<string, readonly string[]>> = {
@@ -57,7 +55,6 @@ try {
       const rates = await compare(direct, `127.0.0.1:${/localhost:(\d+)/.exec(String(line))?.[1]}`);
       const figures = { ...rates, 'tunnel-memory': { megabytes: peakMegabytes(tunnel.pid as number) } };
       console.table(figures);
-      if (values.record !== undefined) recordFigures(values.record, 'npx node bench/tunnel.ts', figures);
     } finally {
       tunnel.kill();
     }

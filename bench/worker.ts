@@ -1,7 +1,7 @@
 /**
  * Measures the worker beside a plain loop and kafkajs, on three partitions with 1,000 keys in random order. Each
  * measurement runs in its own process, and the programs alternate.
- * Run: node bench/worker.ts [--runs N] [--record FILE]
+ * Run: node bench/worker.ts [--runs N]
  */
 import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
@@ -14,7 +14,6 @@ import { parseArgs } from 'node:util';
 import { connect } from '../src/entry/client.ts';
 import type * as KafkajsApi from '../src/entry/kafkajs.ts';
 import { Broker, KTS_BIN } from './harness/broker.ts';
-import { recordFigures } from './harness/results.ts';
 import { median } from './harness/rows.ts';
 
 const TOPIC = 'orders';
@@ -109,7 +108,7 @@ function measure(broker: Broker, waitMs: number, runs: number): Record<string, n
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { runs: { type: 'string', default: '5' }, record: { type: 'string' } } });
+  const { values } = parseArgs({ options: { runs: { type: 'string', default: '5' } } });
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-worker-'));
   const broker = await Broker.make({ name: 'kts', jars: '', bin: KTS_BIN, nodeOptions: [] }, directory);
   try {
@@ -118,7 +117,6 @@ async function main(): Promise<void> {
     const runs = Number(values.runs);
     const figures = { 'worker-empty': measure(broker, 0, runs), 'worker-waiting': measure(broker, 20, runs) };
     console.table(figures);
-    if (values.record !== undefined) recordFigures(values.record, 'npx node bench/worker.ts', figures);
   } finally {
     await broker.stop();
     fs.rmSync(directory, { recursive: true, force: true });

@@ -10,7 +10,7 @@ import { OWN_CLUSTER, openTopic, withCores } from './steady-clients.ts';
 const PARTITIONS = 100;
 const RECORDS_PER_SECOND = 20_000;
 const WINDOW_MS = 12_000;
-const WINDOWS = 25;
+const WINDOWS = 10;
 /** The rates of the warm-up, in which a JVM compiles its request paths. The first one does not overload a cold JVM. */
 const WARM_UP_RATES = [2_000, 2_000, 2_000, 2_000, 2_000, 10_000, RECORDS_PER_SECOND, RECORDS_PER_SECOND];
 

@@ -1,7 +1,4 @@
-/**
- * The result file, from which bench/publish.ts writes the figures of the docs. Each figure belongs to one measurement,
- * the latest that recorded it, so the values of a row always come from one run on one machine.
- */
+/** The result file, from which bench/publish.ts writes the figures of the docs. It holds one version and one machine. */
 import fs from 'node:fs';
 import os from 'node:os';
 import process from 'node:process';
@@ -11,19 +8,15 @@ import { median, type Outcome } from './rows.ts';
 /** Values by row and column, such as `start` and `kts`. */
 export type Figures = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-export interface Measurement {
+export interface Results {
   readonly machine: string;
-  /** The version of kts. Absent if it was not recorded. */
-  readonly version?: string;
-  /** Absent if the figures were not measured with a benchmark. */
-  readonly command?: string;
-  /** A remark on this run, added by hand and printed with its tables. */
-  readonly note?: string;
+  /** The version of kts. */
+  readonly version: string;
   readonly figures: Figures;
 }
 
-export function readResults(file: string): Measurement[] {
-  return JSON.parse(fs.readFileSync(file, 'utf8')) as Measurement[];
+export function readResults(file: string): Results {
+  return JSON.parse(fs.readFileSync(file, 'utf8')) as Results;
 }
 
 export function thisMachine(): string {
@@ -47,30 +40,19 @@ export function medianFigures(runs: readonly Figures[string][]): Figures[string]
   return Object.fromEntries(columns.map((column) => [column, median(runs.map((run) => run[column] as number))]));
 }
 
-/** Adds figures to the result file in place of earlier ones. `program` is this process's command without arguments. */
-export function recordFigures(file: string, program: string, figures: Figures, argv = process.argv.slice(2)): void {
-  // The command is published, so it leaves out the output files.
-  const args = argv.filter(
-    (arg, i) => !/^--(record|json)(=|$)/.test(arg) && !/^--(record|json)$/.test(argv[i - 1] ?? ''),
-  );
-  const command = [program, ...args].join(' ').replace(/ --$/, '');
-  const earlier = (fs.existsSync(file) ? readResults(file) : []).map((measurement) => ({
-    ...measurement,
-    figures: Object.fromEntries(Object.entries(measurement.figures).filter(([key]) => !(key in figures))),
-  }));
-  const rounded = JSON.parse(JSON.stringify(figures), (_, value) =>
-    typeof value === 'number' ? Number(value.toPrecision(3)) : (value ?? undefined),
-  ) as Figures;
-  const machine = thisMachine();
-  // A benchmark may record after each load. Its figures share one entry.
-  const previous = earlier.find(
-    (one) =>
-      one.machine === machine && one.version === KTS_VERSION && one.command === command && one.note === undefined,
-  );
-  const latest = { machine, version: KTS_VERSION, command, figures: { ...previous?.figures, ...rounded } };
-  const all = [...earlier.filter((one) => one !== previous), latest];
-  const kept = all.filter((measurement) => Object.keys(measurement.figures).length > 0);
-  fs.writeFileSync(file, `${JSON.stringify(kept, null, 2)}\n`);
+/** Adds figures to the result file, in place of earlier figures of the same rows. */
+export function recordFigures(file: string, figures: Figures): void {
+  const origin = { machine: thisMachine(), version: KTS_VERSION };
+  const earlier = fs.existsSync(file) ? readResults(file) : { ...origin, figures: {} };
+  if (earlier.machine !== origin.machine || earlier.version !== origin.version) {
+    throw new Error(
+      `${file} has the figures of kts ${earlier.version} on ${earlier.machine}; record into another file`,
+    );
+  }
+  const rounded = (_: string, value: unknown): unknown =>
+    typeof value === 'number' ? Number(value.toPrecision(3)) : value;
+  const results: Results = { ...origin, figures: { ...earlier.figures, ...figures } };
+  fs.writeFileSync(file, `${JSON.stringify(results, rounded, 2)}\n`);
 }
 
 /** Rejects `--record` together with options that would make the figures differ from what the tables describe. */

@@ -24,27 +24,26 @@ function catchUpOverTls(broker: Broker, session: Session, consumers: number): Pr
   return catchUp(() => WireConnection.connectTls(broker.portOf('SSL')), { consumers, megabytes });
 }
 
-const LOADS: readonly PeakLoad[] = [
-  ...[30, 300].map((consumers) => ({
-    row: peakRow(`memory-peak-tls-${consumers}`, `${consumers} consumers catch up over TLS`),
-    run: (broker: Broker, session: Session) => catchUpOverTls(broker, session, consumers),
-  })),
-  {
-    row: peakRow('memory-peak', 'TLS, large records and compaction'),
-    run: async (broker, session) => {
-      await fillKeys(broker, KEYS_TOPIC, Math.max(KEYS / 3, session.count(KEYS)));
-      return Promise.all([
-        catchUpOverTls(broker, session, 30),
-        produceLargeRecords(broker, 'large', { producers: 30, records: session.count(40) }),
-        compact(broker, KEYS_TOPIC),
-      ]);
-    },
-  },
-];
+const TLS_LOADS: readonly PeakLoad[] = [30, 300].map((consumers) => ({
+  row: peakRow(`memory-peak-tls-${consumers}`, `${consumers} consumers catch up over TLS`),
+  run: (broker, session) => catchUpOverTls(broker, session, consumers),
+}));
 
-export async function peakMemory(session: Session): Promise<void> {
+const MIXED_LOAD: PeakLoad = {
+  row: peakRow('memory-peak', 'TLS, large records and compaction'),
+  run: async (broker, session) => {
+    await fillKeys(broker, KEYS_TOPIC, Math.max(KEYS / 3, session.count(KEYS)));
+    return Promise.all([
+      catchUpOverTls(broker, session, 30),
+      produceLargeRecords(broker, 'large', { producers: 30, records: session.count(40) }),
+      compact(broker, KEYS_TOPIC),
+    ]);
+  },
+};
+
+async function measurePeaks(session: Session, loads: readonly PeakLoad[]): Promise<void> {
   const { runs, timeoutMs } = session.settings;
-  for (const { row, run } of LOADS) {
+  for (const { row, run } of loads) {
     const measure = async (broker: Broker): Promise<void> => {
       await broker.start({}, timeoutMs);
       await fillBacklog(broker);
@@ -57,3 +56,6 @@ export async function peakMemory(session: Session): Promise<void> {
     session.report([row]);
   }
 }
+
+export const peakMemory = (session: Session): Promise<void> => measurePeaks(session, [MIXED_LOAD]);
+export const peakMemoryOverTls = (session: Session): Promise<void> => measurePeaks(session, TLS_LOADS);
