@@ -45,4 +45,9 @@ export const FAILED_SEEDS: readonly FailedSeed[] = [
     options: { traits: ['growth', 'eventTime'], recoveries: ['until'] },
     found: 'a restore missed the boundary between two transactions, and raised a false alarm',
   },
+  {
+    scenario: 'recovery',
+    seed: 515429562,
+    found: 'a backup lengthened its rounds, although compaction was overtaking them',
+  },
 ];

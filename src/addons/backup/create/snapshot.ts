@@ -32,7 +32,7 @@ import { type Moment, MomentLookup, type Offsets } from './moment-lookup.ts';
 import { PartitionRead, type ReadPlan } from './partition-read.ts';
 import { RecordReader } from './record-reader.ts';
 
-/** The margin of each round. See `MomentLookup.take`. */
+/** The successive margins, and one for each possible round. See `MomentLookup.take`. */
 const MARGINS_MS = [0, 50, 100, 200, 400, 800, 800, 1_600];
 /** The first rounds are repeated if their cut depends on the clocks of several brokers, or if a group is in doubt. */
 const PROOF_ROUNDS = 3;
@@ -96,14 +96,16 @@ export class Snapshot {
   }
 
   async take(first: Views) {
+    let step = 0;
     for (let attempt = 0, views = first; ; attempt++) {
-      const round = await this.#readRound(views, MARGINS_MS[attempt] as number);
+      const round = await this.#readRound(views, MARGINS_MS[step] as number);
       const cut = this.#cutAt(round.moment, views);
       const { groups, inexact } = this.#groupsAt(round, cut);
       const later = await viewTopics(this.#cluster, this.#isSelected, () => this.#run.throwIfStopped());
       const shapes = new Set([...views.values()].map(shapeOf));
       const changed = this.#wanted(later).filter((view) => !shapes.has(shapeOf(view)));
-      const flaws = await this.#flawsOf(round, cut, changed);
+      const compacted = await this.#compactionFlaws(round, cut);
+      const flaws = this.#transactionFlaws(round, cut, changed);
       const isOvertaken = this.#readGaps.some(
         (gap) => gap.reason === 'records-deleted' && isRepartitionTopic(gap.topic ?? '') && !isPurged(gap, groups),
       );
@@ -111,9 +113,9 @@ export class Snapshot {
       for (const group of movers) this.#movers.add(group);
       const seeksProof = attempt < PROOF_ROUNDS && cut.timedTopics.length + movers.length > 0;
       const isSpoiled = flaws.length + inexact.length + changed.length > 0 || isOvertaken || seeksProof;
-      if (!isSpoiled || attempt === MARGINS_MS.length - 1) {
+      if ((!isSpoiled && compacted.length === 0) || attempt === MARGINS_MS.length - 1) {
         this.#journal.flush();
-        round.state.omissions.push(...flaws);
+        round.state.omissions.push(...compacted, ...flaws);
         this.#run.warnOf(cut.timedTopics, 'topic', timedWarning);
         if (this.#clocks === 'skewed')
           this.#run.warn("the brokers' clocks differ, so a restore with --until may be inexact; synchronize them");
@@ -121,6 +123,8 @@ export class Snapshot {
         return { views, ...this.#describe(round, cut, groups, behind) };
       }
       views = later;
+      // A longer round would only give the cleaner more time to overtake it again.
+      if (isSpoiled) step++;
     }
   }
 
@@ -309,12 +313,19 @@ export class Snapshot {
   }
 
   /** Compaction removes a value only for a stable record, so the holes are harmless if all those are in the cut. */
-  async #flawsOf({ lookup, moment }: Round, cut: Cut, changed: readonly TopicView[]): Promise<Omission[]> {
+  async #compactionFlaws({ lookup }: Round, cut: Cut): Promise<Omission[]> {
     const stables = await lookup.stables((place) => this.#reads.get(partitionText(place))?.hasNewHoles === true);
     const compacted = [...this.#reads.values()].filter(
       ({ log, end, hasFailed, mayLackTombstones }) =>
         !hasFailed && (mayLackTombstones || (stables.get(log) ?? 0) > Math.min(end, cut.firstWithheld(log))),
     );
+    return compacted.map(({ topic, log }) => ({
+      topic,
+      text: `compaction kept overtaking the read of ${log}, so keys may be missing, outdated or undeleted; raise the topic's min.compaction.lag.ms and delete.retention.ms`,
+    }));
+  }
+
+  #transactionFlaws({ moment }: Round, cut: Cut, changed: readonly TopicView[]): Omission[] {
     const hasTransactions = cut.parts.restored?.some(({ atMs }) => atMs > moment.atMs - RECENT_MS);
     const grown = changed.filter(({ name }) => name !== OFFSETS_TOPIC && hasTransactions);
     const cause =
@@ -322,10 +333,6 @@ export class Snapshot {
         ? "the brokers' clocks differ; synchronize them and"
         : "no boundary between its producer's transactions was found;";
     return [
-      ...compacted.map(({ topic, log }) => ({
-        topic,
-        text: `compaction kept overtaking the read of ${log}, so keys may be missing, outdated or undeleted; raise the topic's min.compaction.lag.ms and delete.retention.ms`,
-      })),
       ...cut.unprovenTopics.map((topic) => ({
         topic,
         text: `${topic} may have only a part of a transaction, because ${cause} back up again`,
