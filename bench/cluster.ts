@@ -84,6 +84,7 @@ async function measure(engine: Engine, names: readonly string[], given: Options,
           await within(load.timeoutMs ?? RUN_TIMEOUT_MS, 'the run', load.run(bench));
         } catch (error) {
           say(`${engine}: ${name}: ${(error as Error).stack}`);
+          process.exitCode = 1;
           break;
         }
       }

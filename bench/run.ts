@@ -261,7 +261,7 @@ async function runAll(
     try {
       await load.run(session);
     } catch (error) {
-      session.note(`${name}: ${(error as Error).message}`);
+      session.fail(`${name}: ${(error as Error).message}`);
     }
     session.say(`${name} took ${Math.round((performance.now() - startedMs) / 1000)} s`);
     save();
@@ -339,6 +339,7 @@ async function main(): Promise<void> {
   ] as const) {
     if (missing.has(program)) leftOut.push(`left out: ${what}`);
   }
+  if (sessions.some(({ hasFailed }) => hasFailed)) process.exitCode = 1;
   if (notes().length > 0) process.stdout.write(`\n${notes().join('\n')}\n`);
   save();
 }

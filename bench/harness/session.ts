@@ -54,6 +54,7 @@ export class Session {
   #shared: Broker[] | null = null;
   #topics = 0;
   #isClosed = false;
+  hasFailed = false;
 
   constructor(settings: Settings) {
     this.settings = settings;
@@ -76,6 +77,12 @@ export class Session {
   note(text: string): void {
     this.notes.push(text);
     this.say(text);
+  }
+
+  /** Notes that a load has failed. The run continues with the other loads. */
+  fail(text: string): void {
+    this.hasFailed = true;
+    this.note(text);
   }
 
   topicName(): string {
@@ -131,7 +138,7 @@ export class Session {
       try {
         await use(engine);
       } catch (error) {
-        this.note(`${what}, ${engine.name}: ${(error as Error).message}`);
+        this.fail(`${what}, ${engine.name}: ${(error as Error).message}`);
       }
     }
   }
@@ -163,7 +170,7 @@ export class Session {
         return { readings, cpuSeconds: broker.cpuSeconds() - cpuBefore };
       } catch (error) {
         broken.add(broker.name);
-        this.note(`${what}, ${broker.name}: ${(error as Error).message}`);
+        this.fail(`${what}, ${broker.name}: ${(error as Error).message}`);
         await this.#recover(broker);
         return null;
       }
@@ -250,7 +257,7 @@ export class Session {
   }
 
   #failed(engine: Engine, error: unknown): null {
-    this.note(`${engine.name}: ${(error as Error).message}`);
+    this.fail(`${engine.name}: ${(error as Error).message}`);
     return null;
   }
 }

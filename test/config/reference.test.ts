@@ -221,7 +221,5 @@ it('lists every KTS_ variable that the program reads', () => {
     readFileSync(new URL(path, ROOT), 'utf8'),
   );
   const read = new Set(Array.from(sources.join('\n').matchAll(/env(?:\['|\.)(KTS_[A-Z_]+)/g), ([, name]) => name));
-  // The launcher sets this variable for the process that it starts.
-  read.delete('KTS_HANDED_OVER');
   expect([...read].filter((name) => !VARIABLES.some(([names]) => names === name))).toEqual([]);
 });
