@@ -34,8 +34,8 @@ export class BoundedMap<K, V> extends Map<K, V> {
   override set(key: K, value: V): this {
     this.delete(key);
     if (this.size === this.#maxSize) {
-      // V8 searches past all deleted entries for the first key, so each search drops a hundredth of the map.
-      for (const oldest of this.keys().take(Math.ceil(this.#maxSize / 100))) this.delete(oldest);
+      // V8 searches past all deleted entries for the first key, so each search drops a thousandth of the map.
+      for (const oldest of this.keys().take(Math.ceil(this.#maxSize / 1000))) this.delete(oldest);
     }
     return super.set(key, value);
   }

@@ -12,11 +12,11 @@ it('drops the least recently set entry of a full map', () => {
   ]);
 });
 
-it('keeps the newest 99% of a large map, and never exceeds its size', () => {
-  const map = new BoundedMap(1000);
-  for (let key = 0; key < 5000; key++) {
+it('keeps the newest entries of a large map, and never exceeds its size', () => {
+  const map = new BoundedMap(3000);
+  for (let key = 0; key < 7000; key++) {
     map.set(key, true);
-    expect(map.size).toBeLessThanOrEqual(1000);
-    expect(map.has(Math.max(0, key - 989))).toBe(true);
+    expect(map.size).toBeLessThanOrEqual(3000);
+    expect(map.has(Math.max(0, key - 2997))).toBe(true);
   }
 });
