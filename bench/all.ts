@@ -11,14 +11,12 @@ import { RESULT_FILE } from './harness/pages.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '..');
 
-/** The loads that create many files come first, because ext4 creates files slowly after many deletions. */
 const BENCHMARKS = [
-  'run.ts --only start,beside-none,beside-slow-disk,beside-partitions,beside-backlog',
-  'run.ts --only cpu-produce,cpu-perf,cpu-zstd,cpu-lz4,cpu-fetch,cpu-request,cpu-paced,perf-1k,consume-1k,kcat-p,memory',
-  'run.ts --only cpu-tls',
+  'run.ts --only start,beside-none,beside-slow-disk,beside-backlog',
+  'run.ts --only cpu-produce,cpu-zstd,cpu-lz4,cpu-fetch,cpu-request,perf-1k,memory',
   'run.ts --only peak-memory --runs 1',
-  'cluster.ts --only everyday,sustained',
-  'library.ts',
+  'cluster.ts --only sustained',
+  'library.ts --only produce-100,consume-100',
   'run.ts --only commands,short,queries --engine kts',
   'round-trips.ts --only tail,member,consume,produce --engine kts',
 ];

@@ -26,50 +26,33 @@ All figures come from one run of \`npm run bench:all\` with kts {version}, on a 
 | Peak resident memory under the mixed load | {memory-peak.kts} MB | {memory-peak.rival} MB |
 `,
   cpu: `
-| Load | kts | Kafka | The event loop of kts | A bare server |
-| Produce, seconds per GB | {gb-produce-cpu.kts} | {gb-produce-cpu.rival} | {gb-produce-loop.kts} | {gb-produce-bare.kts} |
-| The same from \`kts producer-perf-test\` | {gb-perf-cpu.kts} | {gb-perf-cpu.rival} | {gb-perf-loop.kts} | |
-| Produce zstd batches of JSON | {gb-zstd-cpu.kts} | {gb-zstd-cpu.rival} | {gb-zstd-loop.kts} | |
-| Produce lz4 batches of JSON | {gb-lz4-cpu.kts} | {gb-lz4-cpu.rival} | {gb-lz4-loop.kts} | |
-| Produce over TLS | {gb-tls-produce-cpu.kts} | {gb-tls-produce-cpu.rival} | {gb-tls-produce-loop.kts} | |
-| Fetch from the page cache, seconds per GB | {gb-fetch-cpu.kts} | {gb-fetch-cpu.rival} | {gb-fetch-loop.kts} | {sendfile-loop.kts} |
-| The same over TLS | {gb-tls-fetch-cpu.kts} | {gb-tls-fetch-cpu.rival} | {gb-tls-fetch-loop.kts} | |
-| Produce one record, µs per request | {request-produce-cpu.kts} | {request-produce-cpu.rival} | {request-produce-loop.kts} | {request-produce-bare.kts} |
-| The same over TLS | {request-tls-produce-cpu.kts} | {request-tls-produce-cpu.rival} | {request-tls-produce-loop.kts} | |
-| The same in plaintext, at 1,000 requests per second | {paced-cpu.kts} | {paced-cpu.rival} | | {paced-bare.kts} |
-`,
-  clients: `
-| Client | Speed, kts | Speed, Kafka | Broker CPU time, kts | Broker CPU time, Kafka |
-| Java's \`producer-perf-test\`, 1 KB records, \`acks=all\` | {perf-1k.kts} MB/s | {perf-1k.rival} MB/s | {perf-1k-cpu.kts} s | {perf-1k-cpu.rival} s |
-| Java's \`consumer-perf-test\`, 1 KB records | {consume-1k.kts} MB/s | {consume-1k.rival} MB/s | {consume-1k-cpu.kts} s | {consume-1k-cpu.rival} s |
-| kcat produces two million records of 100 bytes | {kcat-p.kts} s | {kcat-p.rival} s | {kcat-p-cpu.kts} s | {kcat-p-cpu.rival} s |
+| Load | kts | Kafka | The event loop of kts | A bare server | MB/s, kts / Kafka |
+| Produce, seconds per GB | {gb-produce-cpu.kts} | {gb-produce-cpu.rival} | {gb-produce-loop.kts} | {gb-produce-bare.kts} | {gb-produce-rate.kts} / {gb-produce-rate.rival} |
+| Produce zstd batches of JSON | {gb-zstd-cpu.kts} | {gb-zstd-cpu.rival} | {gb-zstd-loop.kts} | | {gb-zstd-rate.kts} / {gb-zstd-rate.rival} |
+| Produce lz4 batches of JSON | {gb-lz4-cpu.kts} | {gb-lz4-cpu.rival} | {gb-lz4-loop.kts} | | {gb-lz4-rate.kts} / {gb-lz4-rate.rival} |
+| Fetch from the page cache, seconds per GB | {gb-fetch-cpu.kts} | {gb-fetch-cpu.rival} | {gb-fetch-loop.kts} | {sendfile-loop.kts} | {gb-fetch-rate.kts} / {gb-fetch-rate.rival} |
+| Produce one record, µs per request | {request-produce-cpu.kts} | {request-produce-cpu.rival} | {request-produce-loop.kts} | {request-produce-bare.kts} | |
+| Java's \`producer-perf-test\`, seconds for its load | {perf-1k-cpu.kts} | {perf-1k-cpu.rival} | | | {perf-1k.kts} / {perf-1k.rival} |
 `,
   neighbours: `
 | The neighbour | kts | Kafka |
 | None | {beside-none-p99.kts} ms | {beside-none-p99.rival} ms |
 | Writes to a partition whose disk takes 300 ms per write | {beside-slow-disk-p99.kts} ms | {beside-slow-disk-p99.rival} ms |
-| Creates a topic of 2,000 partitions | {beside-create-p99.kts} ms | {beside-create-p99.rival} ms |
-| Deletes that topic | {beside-delete-p99.kts} ms | {beside-delete-p99.rival} ms |
 | Reads a 1.5 GB backlog that is not in the page cache, with kcat | {beside-backlog-p99.kts} ms | {beside-backlog-p99.rival} ms |
 | The time of that read | {beside-backlog-time.kts} s | {beside-backlog-time.rival} s |
 `,
   'three-nodes': `
 | Measurement | kts | Kafka |
-| 2,000 records per second: median latency | {cluster-everyday-p50.kts} ms | {cluster-everyday-p50.rival} ms |
-| Its p99 | {cluster-everyday-p99.kts} ms | {cluster-everyday-p99.rival} ms |
-| Its CPU time per record, on all three nodes | {cluster-everyday-cpu.kts} µs | {cluster-everyday-cpu.rival} µs |
-| 20,000 records per second: median latency | {cluster-sustained-p50.kts} ms | {cluster-sustained-p50.rival} ms |
-| Its p99 in the median window | {cluster-sustained-p99.kts} ms | {cluster-sustained-p99.rival} ms |
-| Its p99 in the worst window | {cluster-sustained-worst-p99.kts} ms | {cluster-sustained-worst-p99.rival} ms |
-| Its cores, on all three nodes | {cluster-sustained-cpu.kts} | {cluster-sustained-cpu.rival} |
-| Its peak memory, on the largest node | {cluster-sustained-memory.kts} MB | {cluster-sustained-memory.rival} MB |
+| Median latency | {cluster-sustained-p50.kts} ms | {cluster-sustained-p50.rival} ms |
+| p99 of the median window | {cluster-sustained-p99.kts} ms | {cluster-sustained-p99.rival} ms |
+| p99 of the worst window | {cluster-sustained-worst-p99.kts} ms | {cluster-sustained-worst-p99.rival} ms |
+| Cores of the three nodes | {cluster-sustained-cpu.kts} | {cluster-sustained-cpu.rival} |
+| Peak memory of the largest node | {cluster-sustained-memory.kts} MB | {cluster-sustained-memory.rival} MB |
 `,
   client: `
 | Load | kts \`sendAll\` or \`poll\` | kts \`send\` or \`for await\` | kafkajs | @platformatic/kafka | Confluent, promises | Confluent, callbacks |
 | Produce 100 B | {client-produce-100.kts} | {client-produce-100.kts-one-by-one} | {client-produce-100.kafkajs} | {client-produce-100.platformatic} | {client-produce-100.confluent} | {client-produce-100.confluent-callbacks} |
-| Produce 1 KB | {client-produce-1k.kts} | {client-produce-1k.kts-one-by-one} | {client-produce-1k.kafkajs} | {client-produce-1k.platformatic} | {client-produce-1k.confluent} | {client-produce-1k.confluent-callbacks} |
 | Consume 100 B | {client-consume-100.kts} | {client-consume-100.kts-one-by-one} | {client-consume-100.kafkajs} | {client-consume-100.platformatic} | {client-consume-100.confluent} | {client-consume-100.confluent-callbacks} |
-| Consume 1 KB | {client-consume-1k.kts} | {client-consume-1k.kts-one-by-one} | {client-consume-1k.kafkajs} | {client-consume-1k.platformatic} | {client-consume-1k.confluent} | {client-consume-1k.confluent-callbacks} |
 `,
   commands: `
 | Command | kts | Kafka's tool | kcat |
