@@ -11,7 +11,7 @@ afterAll(() => home.remove());
 
 it('docs/reference/differences.md lists exactly the broker APIs that are not advertised', async () => {
   const text = fs.readFileSync(new URL('../../docs/reference/differences.md', import.meta.url), 'utf8');
-  const rows = text.split('\n').filter((line) => /^\| [A-Z]/.test(line) && !line.startsWith('| APIs'));
+  const rows = /^\| APIs .*\n.*\n((?:\|.*\n)+)/m.exec(text)?.[1]?.trim().split('\n') ?? [];
   const skipped = rows.flatMap((row) => (row.split('|')[1] as string).split(',').map((name) => name.trim()));
   const node = await home.start();
   // This row loads last, and by then ApiVersions lists everything that is served.
