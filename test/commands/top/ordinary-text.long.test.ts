@@ -97,15 +97,19 @@ async function enter(lines: Lines, steps: readonly (string | RegExp)[]): Promise
   }
 }
 
-it('changes nothing if ordinary text is typed or pasted into any view', async () => {
+async function expectNoChange(lines: Lines): Promise<void> {
   const before = await shop.state();
+  await Promise.all(Object.values(VIEWS).map((steps) => enter(lines, steps)));
+  expect(await shop.state()).toEqual(before);
+}
+
+it.each(EXAMPLES)('changes nothing in any view for %j', expectNoChange);
+
+it('changes nothing if ordinary text is typed or pasted into any view', { timeout: 300_000 }, async () => {
   const property = fc.asyncProperty(
     fc.array(line, { minLength: 1, maxLength: 3 }) as fc.Arbitrary<Lines>,
-    async (lines) => {
-      await Promise.all(Object.values(VIEWS).map((steps) => enter(lines, steps)));
-      expect(await shop.state()).toEqual(before);
-    },
+    expectNoChange,
   );
   // A failure has changed the cluster, so it cannot be shrunk.
-  await fc.assert(property, { examples: EXAMPLES, numRuns: EXAMPLES.length + 6, endOnFailure: true });
+  await fc.assert(property, { numRuns: 6, endOnFailure: true });
 });
