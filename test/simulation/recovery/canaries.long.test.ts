@@ -84,7 +84,7 @@ function inheritTimestampLimit(): void {
 
 const queueNothing = () => alter(StateQueue.prototype, 'mustWait', () => false);
 const withholdNothing = () => alter(Cut.prototype, 'withheldIn', () => []);
-const excludeReplicas = () => onTestFinished(replace(EVERYTHING, 'excludedTopics', { value: ['.*\\.replica'] }));
+const excludeReplicas = () => onTestFinished(replace(EVERYTHING, 'excludedTopics', { value: ['*.replica'] }));
 /** A module's function cannot be replaced, so this disables its regex for the names of repartition topics. */
 const ignorePurging = () =>
   alter(RegExp.prototype, 'test', ({ source }, isMatch) => isMatch && !source.includes('repartition'));
