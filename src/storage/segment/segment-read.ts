@@ -78,7 +78,9 @@ export function sliceSegments(
     const size = Math.min(end - position, limit);
     if (size <= 0) return EMPTY_SLICE;
     if (options.aborted) {
-      const upToOffset = Math.min(segment.offsetIndex.offsetAtOrAfter(position + size) ?? nextBase, options.maxOffset);
+      // A consumer that keeps up reads to the end, and must not pay for a search in the index file.
+      const cutOffset = position + size < end ? segment.offsetIndex.offsetAtOrAfter(position + size) : null;
+      const upToOffset = Math.min(cutOffset ?? nextBase, options.maxOffset);
       findAborted(segments, { fromOffset: startOffset, upToOffset }, options.aborted);
     }
     const slice = new FetchSlice(segment.log, position, size);

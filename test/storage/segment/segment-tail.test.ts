@@ -28,6 +28,19 @@ it('finds recent batches without reading the file, and checks older ones', () =>
   expect(reads).toHaveBeenCalled();
 });
 
+it('serves a read_committed consumer that keeps up without reading the index', () => {
+  const { log } = newLog(true);
+  for (let count = 0; count < 30; count++) log.appendAsLeader(batch(), 0);
+  const { offsetIndex } = log.segments[0]!;
+  offsetIndex.write();
+  const reads = vi.spyOn(offsetIndex.file.get(), 'readSync');
+  const read = (maxBytes: number) => log.read(27, maxBytes, { maxOffset: 29, minOneBatch: true, aborted: [] });
+  expect(read(1000).sizeInBytes).toBe(2 * batch().length);
+  expect(reads).not.toHaveBeenCalled();
+  expect(read(1).sizeInBytes).toBe(batch().length);
+  expect(reads).toHaveBeenCalled();
+});
+
 it('returns the same bytes as a search in the file, also after truncations and rolls', async () => {
   const step = fc.record({
     records: fc.integer({ min: 1, max: 4 }),
