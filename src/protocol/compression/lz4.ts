@@ -90,7 +90,10 @@ export function xxhash32(bytes: Uint8Array, start = 0, end = bytes.length): numb
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-/** Below this a native call costs more than it saves. */
+/**
+ * Below this a native call costs more than it saves. Above it, the native decoder is up to three times as fast, but on a
+ * busy node the buffers that it returns use up that gain.
+ */
 const NATIVE_FROM_BYTES = 2048;
 const SIZE_BYTES = 4;
 /** Joins the size prefix and a block of the usual size for the native call. Allocated on first use. */
@@ -122,6 +125,12 @@ function copyWords(source: DataView, from: number, target: DataView, to: number,
     target.setInt32(to + i, source.getInt32(from + i, true), true);
     target.setInt32(to + i + 4, source.getInt32(from + i + 4, true), true);
   }
+}
+
+/** A match that overlaps its source repeats it, so each step can copy twice as much as the one before. */
+function copyLongMatch(out: Uint8Array, from: number, start: number, size: number): void {
+  const end = start + size;
+  for (let to = start; to < end; to += to - from) out.copyWithin(to, from, Math.min(to, from + end - to));
 }
 
 /** The pure TypeScript implementation. It may overwrite bytes between the end of its output and `limit`. */
@@ -164,7 +173,7 @@ export const decompressLz4Block: Lz4BlockDecoder = (bytes, from, end, out, start
     }
     size += 4;
     if (offset === 0 || offset > to - start || size > limit - to) return -1;
-    if (size > MAX_WORD_COPY_BYTES && offset >= size) out.copyWithin(to, to - offset, to - offset + size);
+    if (size > MAX_WORD_COPY_BYTES) copyLongMatch(out, to - offset, to, size);
     else if (offset >= 4 && size + COPY_STEP_BYTES <= limit - to) copyWords(output, to - offset, output, to, size);
     else for (let i = 0; i < size; i++) out[to + i] = out[to - offset + i]!;
     to += size;

@@ -132,6 +132,13 @@ describe('the block codecs in TypeScript', () => {
     }
   });
 
+  it.each([1, 3, 7, 129, 500])('copy a long lz4 match that repeats %i bytes', (period) => {
+    for (const size of [129, 256, 1000, 60_000]) {
+      const bytes = Buffer.concat([Buffer.alloc(period + size, noise(period)), Buffer.from('the last literals')]);
+      expect(Buffer.compare(decompressInTypeScript(CODEC.lz4, compress(CODEC.lz4, undefined, bytes)), bytes)).toBe(0);
+    }
+  });
+
   it('reject the same corruption as the native ones', () => {
     if (nativeLz4() === null || nativeSnappy() === null) return;
     const bytes = Buffer.from(
