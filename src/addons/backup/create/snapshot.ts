@@ -32,8 +32,10 @@ import { type Moment, MomentLookup, type Offsets } from './moment-lookup.ts';
 import { PartitionRead, type ReadPlan } from './partition-read.ts';
 import { RecordReader } from './record-reader.ts';
 
-/** The successive margins, and one for each possible round. See `MomentLookup.take`. */
+/** The successive margins. See `MomentLookup.take`. */
 const MARGINS_MS = [0, 50, 100, 200, 400, 800, 800, 1_600];
+/** Each round may move on to the next margin. */
+const MAX_ROUNDS = MARGINS_MS.length;
 /** The first rounds are repeated if their cut depends on the clocks of several brokers, or if a group is in doubt. */
 const PROOF_ROUNDS = 3;
 /** An older transaction cannot have overlapped with a round, even if the clocks differ. */
@@ -113,7 +115,7 @@ export class Snapshot {
       for (const group of movers) this.#movers.add(group);
       const seeksProof = attempt < PROOF_ROUNDS && cut.timedTopics.length + movers.length > 0;
       const isSpoiled = flaws.length + inexact.length + changed.length > 0 || isOvertaken || seeksProof;
-      if ((!isSpoiled && compacted.length === 0) || attempt === MARGINS_MS.length - 1) {
+      if ((!isSpoiled && compacted.length === 0) || attempt === MAX_ROUNDS - 1) {
         this.#journal.flush();
         round.state.omissions.push(...compacted, ...flaws);
         this.#run.warnOf(cut.timedTopics, 'topic', timedWarning);

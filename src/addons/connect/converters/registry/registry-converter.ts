@@ -4,7 +4,7 @@
  */
 
 import { EXIT, KtsError } from '../../../../base/kts-error.ts';
-import { BoundedMap } from '../../../../base/maps.ts';
+import { BoundedMap, getOrCreate } from '../../../../base/maps.ts';
 import { shellQuoted } from '../../../../base/shell-words.ts';
 import { ConfigError } from '../../../../config/config-error.ts';
 import { schemaOfRecord } from '../../../../schemas/contexts.ts';
@@ -105,11 +105,6 @@ async function allowMigrations(client: RegistryClient, subject: string): Promise
   }
 }
 
-function remember<K, V>(cache: Map<K, V>, key: K, value: V): V {
-  cache.set(key, value);
-  return value;
-}
-
 class RegistryConverter implements Converter {
   readonly #format: RegistryFormat;
   readonly #config: Properties;
@@ -149,7 +144,7 @@ class RegistryConverter implements Converter {
     const prefix = prefixByTopic.get(topic);
     if (prefix !== undefined) return Buffer.concat([prefix, payload]);
     return this.#idOf(topic, writer).then((id) =>
-      Buffer.concat([remember(prefixByTopic, topic, encodeFrame(id, writer.messageIndexes)), payload]),
+      Buffer.concat([getOrCreate(prefixByTopic, topic, () => encodeFrame(id, writer.messageIndexes)), payload]),
     );
   }
 
@@ -172,7 +167,7 @@ class RegistryConverter implements Converter {
     const key = `${id} ${topic}`;
     const reader = this.#readers.get(key);
     if (reader !== undefined) return read(reader);
-    return this.#readerOf(topic, id).then((loaded) => read(remember(this.#readers, key, loaded)));
+    return this.#readerOf(topic, id).then((loaded) => read(getOrCreate(this.#readers, key, () => loaded)));
   }
 
   get #name(): string {
@@ -205,7 +200,8 @@ class RegistryConverter implements Converter {
       );
     };
     const id = await this.#request(`subject ${subject}`, send, (error) => rejectedSchema(subject, error));
-    return remember(this.#ids, key, id);
+    this.#ids.set(key, id);
+    return id;
   }
 
   async #readerOf(topic: string, id: number): Promise<FormatReader> {
