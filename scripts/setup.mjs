@@ -22,8 +22,6 @@ const packagesStamp = path.join(modules, '.kts-packages');
 const buildStamp = path.join(root, 'dist', '.built-from');
 const packageStamp = path.join(modules, '.kts-package-built-from');
 const windows = process.platform === 'win32';
-// This script may run on a Node in node_modules, which disappears while npm reinstalls.
-const node = process.env.npm_node_execpath ?? process.execPath;
 
 function say(line) {
   process.stderr.write(`${line}\n`);
@@ -75,7 +73,7 @@ function runNpm(args) {
   // not apply to our own packages.
   const { npm_config_global: _, npm_config_omit: __, ...env } = process.env;
   const options = { cwd: root, stdio: ['ignore', 2, 2], env: { ...env, KTS_SETUP: '1' } };
-  if (script && /npm-cli\.c?js$/.test(script)) return spawnSync(node, [script, ...args], options).status;
+  if (script && /npm-cli\.c?js$/.test(script)) return spawnSync(process.execPath, [script, ...args], options).status;
   return spawnSync('npm', args, { ...options, shell: windows }).status;
 }
 
@@ -90,7 +88,7 @@ function installPackages() {
 
 function runBuild(flags) {
   const build = [path.join(root, 'scripts', 'build.mjs'), ...flags];
-  if (spawnSync(node, build, { cwd: root, stdio: ['ignore', 2, 2] }).status !== 0) {
+  if (spawnSync(process.execPath, build, { cwd: root, stdio: ['ignore', 2, 2] }).status !== 0) {
     give('the build failed, its output is above');
   }
 }
@@ -135,7 +133,7 @@ function runNode() {
   const bin = path.join(root, 'bin', 'kts.js');
   // The command that the node suggests for use in a second terminal.
   const env = { ...process.env, KTS_COMMAND: path.join('bin', 'kts') };
-  const child = spawn(node, [bin, 'server-start', '--ui', ...process.argv.slice(3)], {
+  const child = spawn(process.execPath, [bin, 'server-start', '--ui', ...process.argv.slice(3)], {
     stdio: 'inherit',
     env,
   });
