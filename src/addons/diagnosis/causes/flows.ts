@@ -95,7 +95,7 @@ export const FLOW_CAUSES = {
       `这些消息所属的窗口已经关闭，因此未计入结果。它们已被复制到 ${topic}。`,
     ],
     reference: ({ minRecords, minShare }, say) => [
-      `A worker's topic for [late records](../../guides/develop/state.md#time) has at least ${say.count(minRecords)} new records, and gets at least ${Math.round(100 * minShare)}% as many records as its source topic.`,
+      `A worker's topic for [late records](../../guides/develop/state.md#choose-a-window) has at least ${say.count(minRecords)} new records, and gets at least ${Math.round(100 * minShare)}% as many records as its source topic.`,
       "Check the producers' clocks, or raise `graceMs`.",
     ],
   }),
