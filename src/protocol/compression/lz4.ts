@@ -1,7 +1,8 @@
 /**
  * The LZ4 frame format with independent blocks, as Kafka writes and requires it. Blocks are compressed in TypeScript,
  * because the native package is no faster, and decompressed natively when it is available and the block is large
- * enough.
+ * enough. The native decoder is up to three times as fast in a consumer. On a busy node both cost the same, because it
+ * returns a new buffer for each block.
  */
 
 import { ProtocolError } from '../kafka-error.ts';
@@ -90,10 +91,7 @@ export function xxhash32(bytes: Uint8Array, start = 0, end = bytes.length): numb
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-/**
- * Below this a native call costs more than it saves. Above it, the native decoder is up to three times as fast, but on a
- * busy node the buffers that it returns use up that gain.
- */
+/** Below this a native call costs more than it saves. */
 const NATIVE_FROM_BYTES = 2048;
 const SIZE_BYTES = 4;
 /** Joins the size prefix and a block of the usual size for the native call. Allocated on first use. */
@@ -127,7 +125,7 @@ function copyWords(source: DataView, from: number, target: DataView, to: number,
   }
 }
 
-/** A match that overlaps its source repeats it, so each step can copy twice as much as the one before. */
+/** Copies a match. An overlapping match is periodic, so each step doubles the bytes copied. */
 function copyLongMatch(out: Uint8Array, from: number, start: number, size: number): void {
   const end = start + size;
   for (let to = start; to < end; to += to - from) out.copyWithin(to, from, Math.min(to, from + end - to));

@@ -78,7 +78,7 @@ export function sliceSegments(
     const size = Math.min(end - position, limit);
     if (size <= 0) return EMPTY_SLICE;
     if (options.aborted) {
-      // A consumer that keeps up reads to the end, and must not pay for a search in the index file.
+      // Searching the index may read its file, and is needed only if maxBytes has cut the slice.
       const cutOffset = position + size < end ? segment.offsetIndex.offsetAtOrAfter(position + size) : null;
       const upToOffset = Math.min(cutOffset ?? nextBase, options.maxOffset);
       findAborted(segments, { fromOffset: startOffset, upToOffset }, options.aborted);

@@ -132,10 +132,14 @@ describe('the block codecs in TypeScript', () => {
     }
   });
 
-  it.each([1, 3, 7, 129, 500])('copy a long lz4 match that repeats %i bytes', (period) => {
-    for (const size of [129, 256, 1000, 60_000]) {
-      const bytes = Buffer.concat([Buffer.alloc(period + size, noise(period)), Buffer.from('the last literals')]);
-      expect(Buffer.compare(decompressInTypeScript(CODEC.lz4, compress(CODEC.lz4, undefined, bytes)), bytes)).toBe(0);
+  it.each([1, 3, 7, 14])('copy a long lz4 match that repeats %i bytes, and nothing beyond it', (offset) => {
+    for (let size = 120; size < 274; size++) {
+      const literals = noise(offset);
+      const block = Buffer.from([(offset << 4) | 15, ...literals, offset, 0, size - 19, 0]);
+      const end = offset + size;
+      const out = Buffer.alloc(1000);
+      expect(decompressLz4Block(block, 0, block.length, out, 0, end)).toBe(end);
+      expect(out.toString('hex')).toBe(Buffer.alloc(1000).fill(literals, 0, end).toString('hex'));
     }
   });
 
