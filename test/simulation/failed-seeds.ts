@@ -50,4 +50,9 @@ export const FAILED_SEEDS: readonly FailedSeed[] = [
     seed: 515429562,
     found: 'a backup lengthened its rounds, although compaction was overtaking them',
   },
+  {
+    scenario: 'recovery',
+    seed: 444390789,
+    found: 'a mirror took a topic whose denial had just ended for a deleted one, and moved offsets past its state',
+  },
 ];

@@ -39,8 +39,9 @@ export async function viewTopics(
 }
 
 /**
- * Returns those of the unlisted topics that the client may no longer describe. A request by name is also denied for a
- * topic that was deleted together with its ACL, but the broker then reports the topic's id as unknown.
+ * Returns those of the unlisted topics that still exist, which the client was not allowed to describe. The denial may have
+ * ended since the listing. A request by name is also denied for a topic that was deleted together with its ACL, but the
+ * broker then reports the topic's id as unknown.
  */
 export async function findHidden<Topic extends { readonly name: string; readonly id: string | undefined }>(
   cluster: ClusterClient,
@@ -48,11 +49,13 @@ export async function findHidden<Topic extends { readonly name: string; readonly
 ): Promise<Topic[]> {
   if (unlisted.length === 0) return [];
   const { topics } = await cluster.refresh(unlisted.map(({ name }) => name));
-  const codes = new Map(topics.map(({ name, errorCode }) => [name, errorCode]));
-  const denied = unlisted.filter(({ name }) => codes.get(name) === ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-  const deleted = await mapConcurrently(denied, async ({ id = ZERO_UUID }) => {
+  const byName = new Map(topics.map((topic) => [topic.name, topic]));
+  const exists = await mapConcurrently(unlisted, async ({ name, id = ZERO_UUID }) => {
+    const found = byName.get(name);
+    if (found === undefined || found.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return false;
+    if (found.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) return found.topicId === id;
     const response = id === ZERO_UUID ? undefined : await askById(cluster, id).catch(() => undefined);
-    return response?.topics[0]?.errorCode === ErrorCode.UNKNOWN_TOPIC_ID;
+    return response?.topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_ID;
   });
-  return denied.filter((_, at) => !deleted[at]);
+  return unlisted.filter((_, at) => exists[at]);
 }
