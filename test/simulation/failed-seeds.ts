@@ -55,4 +55,9 @@ export const FAILED_SEEDS: readonly FailedSeed[] = [
     seed: 444390789,
     found: 'a mirror took a topic whose denial had just ended for a deleted one, and moved offsets past its state',
   },
+  {
+    scenario: 'recovery',
+    seed: 444390816,
+    found: 'a restore did not name a group whose offsets, like its input, came from the earlier backup',
+  },
 ];

@@ -93,7 +93,9 @@ export function groupsAt({ earlier, newest, continues }: Interval, journal?: { t
     const fallback = old ?? { ...place, offset: latest ? 0 : -1, metadata: '' };
     const isOldBehind = earlier?.moment?.behind.includes(place.group);
     if (!continues(partitionKey(place.topic, place.partition))) {
-      if (old !== undefined) positions.push(old);
+      if (old === undefined) continue;
+      positions.push(old);
+      behind.push(old);
     } else if (journal === undefined || place.isShare || !logs[partitionFor(place.group, logs.length)]) {
       const position = latest !== undefined && latest.offset <= fallback.offset ? latest : fallback;
       positions.push(position);
