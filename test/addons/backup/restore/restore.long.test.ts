@@ -265,7 +265,10 @@ it.each([false, true])('undoes deletions after the point in time (the later back
   await Promise.all([deleteRecords(2), deleteTopic('gone'), source.commit('billing', 2)]);
   await backUp({ full });
   await backUp();
-  const missing = [expect.stringMatching(/^the records of topic gone after .* are unknown/)];
+  const missing = [
+    expect.stringMatching(/^the records of topic gone after .* are unknown/),
+    expect.stringMatching(/^group billing may repeat work in partition gone-0 from source offset 1,/),
+  ];
   expect(await restore({ untilMs })).toMatchObject({ backup: 2, missing });
   expect(await target.values()).toEqual(['a', 'b', 'c']);
   expect([await target.unread('billing'), await target.unread('billing', 'gone')]).toEqual([['a', 'b', 'c'], ['h']]);
