@@ -155,7 +155,9 @@ it.each(['before', 'after'])('keeps segments if tiering is turned on again %s a 
   expect(segments('u')).toEqual(kept);
   if (when === 'after') await client.deleteTopics(['u']);
   else for (const marker of fs.globSync(`${store()}/u-*/0.keep-before-1`)) remove(marker);
-  await vi.waitFor(() => expect(fs.globSync(`${store()}/u-*/**/*.*`)).toEqual([]), WAIT);
+  // The restart may have interrupted the write of an empty marker, whose temporary file is not an object of the store.
+  const exclude = ['**/0.keep-before-1.*.kts-upload'];
+  await vi.waitFor(() => expect(fs.globSync('u-*/**/*.*', { cwd: store(), exclude })).toEqual([]), WAIT);
 });
 
 it("stores a new producer's record although an old copy of the controller grants the same producer ids", async () => {

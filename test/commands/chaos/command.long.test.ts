@@ -17,7 +17,8 @@ function expectEnded(pids: readonly number[]): void {
   for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
 }
 
-describe.concurrent('a run', { timeout: 300_000 }, () => {
+// All runs share one event loop, so on a busy machine each takes as long as all of them together.
+describe.concurrent('a run', { timeout: 900_000 }, () => {
   // These runs wait for the default limits, because a short --timeout would also limit the program's start.
   const idly = (faults: string, ...args: string[]) =>
     chaos('--brokers', '1', '--rate', '4', '--faults', faults, ...COPIER, ...args);

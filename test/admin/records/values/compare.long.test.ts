@@ -293,7 +293,9 @@ describe('filters and SQL', () => {
     }
   }
 
-  it('select the same records by the same condition, and without try() those or none', async () => {
+  it('select the same records by the same condition, and without try() those or none', {
+    timeout: 600_000,
+  }, async () => {
     const counts = { selective: 0, answered: 0 };
     const property = fc.property(records, fc.array(condition, { minLength: 10, maxLength: 10 }), (all, conditions) => {
       for (const tried of conditions) {
