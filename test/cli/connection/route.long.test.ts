@@ -73,8 +73,8 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
   'verifiable-share-consumer': '--topic t --group-id g',
 };
 
-/** A profile only stores the route. The others read a backup or a bucket first, and then connect as `backup` does. */
-const LEFT_OUT = ['profile', 'restore', 'tiered'];
+/** A profile only stores the route. The others read a backup, a bucket or the journal first, and then connect as `backup` does. */
+const LEFT_OUT = ['profile', 'restore', 'tiered', 'undo'];
 
 /** The option that names what a command connects to. */
 const TARGETS = { '--bootstrap-server': '', '--schema-registry': 'http://', '--connect-url': 'http://' };

@@ -13,16 +13,16 @@ async function setUp(world: World, topics: readonly string[]): Promise<void> {
   const { bootstrap } = world;
   await deleteTopics(world);
   for (const topic of topics) await runKts(bootstrap, ['topics', '--create', topic]);
-  await runTool(['consumer-groups', '--describe', '--group', 'nobody', '--bootstrap-server', bootstrap]);
+  const consumerGroups = (...words: string[]) =>
+    runTool(['consumer-groups', ...words, '--bootstrap-server', bootstrap], { mode: 'strict' });
+  await consumerGroups('--describe', '--group', 'nobody');
   // A member that has just left may still be counted, and until then its group cannot be deleted.
   for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
-    await runTool(['consumer-groups', '--delete', '--all-groups', '--bootstrap-server', bootstrap]);
-    const { stdout } = await runTool(['consumer-groups', '--list', '--bootstrap-server', bootstrap], {
-      mode: 'strict',
-    });
-    if (stdout.trim() === '') return;
+    await consumerGroups('--delete', '--all-groups');
+    if ((await consumerGroups('--list')).stdout.trim() === '') return;
     await sleep(RETRY_DELAY_MS);
   }
+  throw new Error('the groups of earlier scenarios could not be deleted');
 }
 
 /** Substitutes an address for the broker without an authorizer, if this world has no such broker. */

@@ -200,7 +200,7 @@ const groups: Scenario = {
   cases: casesOf('consumer-groups'),
   prepare: async (world) => {
     await deleteTopics(world);
-    await runKts(world.bootstrap, ['consumer-groups', '--delete', '--all-groups']);
+    await runKts(world.bootstrap, ['consumer-groups', '--delete', '--all-groups', '--force']);
   },
   before: stageGroups,
   after: () => stopReaders(...readers.keys()),

@@ -30,7 +30,7 @@ function withAnyDirectory(test: TranscriptCase): TranscriptCase {
 /** Creates one consumer group that has read d1 and has no members left. */
 async function prepareGroup(world: World): Promise<void> {
   await prepareOffsets(world);
-  await runKts(world.bootstrap, ['consumer-groups', '--delete', '--all-groups']);
+  await runKts(world.bootstrap, ['consumer-groups', '--delete', '--all-groups', '--force']);
   await runKts(world.bootstrap, ['console-consumer', 'd1', '--from-beginning', '--max-messages', '1', '--group', 'dg']);
 }
 
@@ -77,7 +77,7 @@ async function prepareSubscription({ bootstrap }: World): Promise<void> {
 export async function prepareShareGroups(world: World): Promise<void> {
   await prepareGroup(world);
   await runKts(world.bootstrap, ['delete-records', 'd1:0:5']);
-  await runKts(world.bootstrap, ['share-groups', '--delete', '--all-groups']);
+  await runKts(world.bootstrap, ['share-groups', '--delete', '--all-groups', '--force']);
 }
 
 /** Creates the share group by resetting its offsets, which needs no member. */
@@ -94,7 +94,7 @@ function withOffsets(test: TranscriptCase): TranscriptCase {
 async function prepareTwenty(world: World): Promise<void> {
   await prepareGroup(world);
   await runKts(world.bootstrap, ['console-producer', 'd1'], 'value\n'.repeat(10));
-  await runKts(world.bootstrap, ['share-groups', '--delete', '--all-groups']);
+  await runKts(world.bootstrap, ['share-groups', '--delete', '--all-groups', '--force']);
   await beginAt(world, 4);
 }
 

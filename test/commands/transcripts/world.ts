@@ -114,6 +114,9 @@ export async function runKts(bootstrap: string, words: readonly string[], stdin 
 
 /** Deletes the matching topics, by default all but __consumer_offsets. A later write cannot reach the old topics. */
 export async function deleteTopics(world: World, pattern = '(?!__consumer_offsets$).*'): Promise<void> {
-  await runKts(world.bootstrap, ['topics', '--delete', '--if-exists', '--force', '--topic', pattern]);
+  // Only in strict mode does a pattern delete the internal topics that it matches.
+  const words = ['topics', '--delete', '--if-exists', '--topic', pattern, '--bootstrap-server', world.bootstrap];
+  const { exitCode, stdout, stderr } = await runTool(words, { mode: 'strict' });
+  if (exitCode !== 0) throw new Error(`${words.join(' ')}: ${stdout}${stderr}`);
   await world.untilMetadataApplied?.();
 }
