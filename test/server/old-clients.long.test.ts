@@ -33,7 +33,9 @@ async function open(port: number, clientId?: string): Promise<RawConnection> {
 /** Returns the keys of the APIs that a listener advertises from a lower version than Kafka 4 does. */
 async function loweredApis(port: number): Promise<number[]> {
   const { apiKeys } = await (await open(port)).send(apiVersionsRequest, apiVersionsResponse, 0, {});
-  return apiKeys.flatMap(({ apiKey, minVersion }) => (minVersion < (KAFKA_4_MINIMUMS.get(apiKey) ?? 0) ? apiKey : []));
+  return apiKeys.flatMap(({ apiKey, minVersion }) =>
+    minVersion === (KAFKA_4_MINIMUMS.get(apiKey) ?? 0) ? [] : apiKey,
+  );
 }
 
 const clientLines = (node: TestNode) => node.lines.filter((line) => line.includes('Client "'));
